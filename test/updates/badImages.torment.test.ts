@@ -66,9 +66,15 @@ test('no registry is asked until the operator wants that', async () => {
   const before = registry.requests.length;
   await pause(12_000);
 
-  expect(await selfman('updates')).toMatch(/Not checked yet: notes.*Nothing is updated by itself/s);
+  expect(await selfman('updates')).toMatch(/Not checked with the present images: notes.*Nothing is updated by itself/s);
   expect(registry.requests).toHaveLength(before);
   expect(await selfman('updates check')).toContain('No update as of');
+});
+
+test('a mistyped name is an error, and a service names its application', async () => {
+  expect(await selfman('updates apply notes.wbe')).toMatch(/^Failed.*notes has no service wbe/s);
+  expect(await selfman('updates check note')).toMatch(/^Failed.*There is no application note\./s);
+  expect(await selfman('updates notes.web')).toContain('No update as of');
 });
 
 test.each([
@@ -100,6 +106,7 @@ test.each([
   expect(output).toMatch(/^Failed.*The rehearsal has passed.*was not updated.*v1 and its data are back/s);
   expect(output).toMatch(reason);
   expect(await page('report')).toBe('schema 1\n');
+  expect(await selfman('status')).not.toContain('deploy again');
 });
 
 test('the loop applies a good image that migrates slowly, and sends one message', async () => {

@@ -480,7 +480,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: a release was rolled back, or the first one does not start, until you deploy, roll back, stop or remove the application."
+          summary: "{{ $labels.subject }}: a release was rolled back, or the first one does not start, until you deploy, roll back, stop or remove the application. An update that is undone with its data does not count."
           description: selfman status has the cause. See selfman logs {{ $labels.app }}, and deploy again.
       - alert: SelfmanRolloutStuck
         expr: (max by (job, subject, app) (selfman_condition{kind="rollout"} or (ALERTS{alertname="SelfmanRolloutStuck", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="rollout"} or (ALERTS{alertname="SelfmanRolloutStuck", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanRolloutStuck", alertstate="firing"})

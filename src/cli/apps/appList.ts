@@ -48,7 +48,7 @@ export async function hasApp(name: string, flags: PeerFlags): Promise<boolean> {
 }
 
 /** Returns the report of `APP`, or its part for `APP.SERVICE`. */
-async function reportOf(name: string, flags: PeerFlags): Promise<AppReport> {
+export async function reportOf(name: string, flags: PeerFlags): Promise<AppReport> {
   const { app, part } = parseAppName(name);
   const report = await appNamed(app, flags);
   if (part === undefined) return report;

@@ -74,14 +74,18 @@ export async function cancel(
   );
 }
 
-/** `name`: an id, or an application with one operation in progress. Changes that wait for that do not count. */
+/**
+ * `name`: an id, or an application with one operation in progress. Changes that wait for that do not count, nor does
+ * the deployment within an update.
+ */
 async function operationNamed(name: string, flags: PeerFlags): Promise<OperationReport> {
   const all = await readOperations(flags);
   const exact = all.find(({ id }) => id === name);
   if (exact !== undefined) return exact;
 
   const own = all.filter((one) => isInProgress(one) && (one.app === name || one.id.startsWith(`${name}@`)));
-  const begun = own.filter(({ kind }) => kind !== 'pending-change');
+  const isUpdating = own.some(({ kind }) => kind === 'update');
+  const begun = own.filter(({ kind }) => kind !== 'pending-change' && !(isUpdating && kind === 'deployment'));
   const [found, other] = begun.length > 0 ? begun : own;
   if (found === undefined) throw new Exit(1, `No operation of ${name} is in progress. selfman operations lists them.`);
   if (other !== undefined)

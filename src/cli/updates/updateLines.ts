@@ -32,7 +32,8 @@ function summaryLines(reports: readonly AppUpdatesReport[]): readonly string[] {
 
   return [
     current.length > 0 && `No update as of ${timeText(oldestMs)}: ${namesOf(current)}.`,
-    unchecked.length > 0 && `Not checked yet: ${namesOf(unchecked)}. To ask the registries now: selfman updates check`,
+    unchecked.length > 0 &&
+      `Not checked with the present images: ${namesOf(unchecked)}. To ask the registries now: selfman updates check`,
     reports.every(({ mode }) => mode === 'off') &&
       'Nothing is updated by itself. To change that, set updates.mode in the policy.',
   ].filter((line) => line !== false);

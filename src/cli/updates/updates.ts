@@ -5,7 +5,9 @@ import {
   type UpdateReport,
   unknownResult,
 } from '../../management/httpApi/index.ts';
+import { reportOf } from '../apps/appList.ts';
 import { runWorkflow } from '../apps/operationFollower.ts';
+import { parseAppName } from '../apps/serviceName.ts';
 import { followLines } from '../connection/deployLines.ts';
 import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
@@ -18,14 +20,14 @@ export async function listUpdates(
   name: string | undefined,
   { json, ...flags }: PeerFlags & { readonly json?: boolean },
 ): Promise<void> {
-  const reports = name === undefined ? await readAll(flags) : [await readOne(name, flags)];
+  const reports = name === undefined ? await readAll(flags) : [await readOne(await appOf(name, flags), flags)];
   if (json) return printJson(reports);
 
   console.log([...overviewLines(reports), ...(name === undefined ? [] : detailLines(reports[0]!))].join('\n'));
 }
 
 export async function checkUpdates(name: string | undefined, flags: PeerFlags): Promise<void> {
-  const names = name === undefined ? (await readAll(flags)).map(({ app }) => app) : [name];
+  const names = name === undefined ? (await readAll(flags)).map(({ app }) => app) : [await appOf(name, flags)];
   for (const app of names) await check(app, flags);
 
   const reports = (await readAll(flags)).filter(({ app }) => names.includes(app));
@@ -65,7 +67,8 @@ async function forEachUpdate(
   flags: PeerFlags,
   run: (app: string, service: string) => Promise<void>,
 ): Promise<void> {
-  const [app = '', service] = name.split('.');
+  const app = await appOf(name, flags);
+  const { part: service } = parseAppName(name);
   await check(app, flags);
 
   const report = await readOne(app, flags);
@@ -88,6 +91,11 @@ async function forEachUpdate(
   }
 
   if (failures.length > 0) throw new Exit(1, failures.join('\n'));
+}
+
+/** Returns the application of `APP` or `APP.SERVICE`. Exits if there is none. */
+async function appOf(name: string, flags: PeerFlags): Promise<string> {
+  return (await reportOf(name, flags)).name;
 }
 
 function serviceOf({ changes }: UpdateReport): string {

@@ -37,6 +37,8 @@ export interface AppReport {
     readonly undone?: { readonly release: number; readonly reason: string };
     /** Sentences about its restore points, and about the data after its failure. */
     readonly notes?: readonly string[];
+    /** It is that of an update, which reports its own result. */
+    readonly isUpdate?: true;
     /** Nothing of it runs before its restore point is taken. */
     readonly awaitsPoint?: true;
     /** It has failed, and it is still open what happens to the data. */

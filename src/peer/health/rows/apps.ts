@@ -237,12 +237,13 @@ export const appRows: readonly Row[] = [
     id: 'rollback/APP',
     severity: 'warning',
     alert: { name: 'ReleaseFailed', afterMs: 0 },
-    when: 'a release was rolled back, or the first one does not start, until you deploy, roll back, stop or remove the application',
+    when: 'a release was rolled back, or the first one does not start, until you deploy, roll back, stop or remove the application. An update that is undone with its data does not count',
     nextStep: 'See `selfman logs APP`, and deploy again.',
     source: 'apps',
     *find(apps) {
       for (const { name: app, rollout, release } of running(apps)) {
         if (rollout?.phase !== 'back' && rollout?.phase !== 'failing') continue;
+        if (rollout.isUpdate && rollout.choice === undefined) continue;
 
         const outcome = release > 0 ? `was rolled back to v${release}` : 'does not start';
         yield { app, cause: `Release v${rollout.to} of ${app} ${outcome}: ${rollout.reason}` };

@@ -143,6 +143,7 @@ function rolloutReport(app: App, rollout: Rollout): NonNullable<AppReport['rollo
     ...(undone && { undone }),
     ...(isUnprepared(rollout) && { isUnprepared: true }),
     ...(guard?.notes?.length && { notes: guard.notes }),
+    ...(guard?.isExclusive && { isUpdate: true }),
     ...(isHeldBack(rollout) && { awaitsPoint: true }),
     ...(isSettling(app) && { isSettling: true }),
     ...(hasChoice && { choice: { point: pointNameOf(guard.point!), obstacle: guard.obstacle } }),
