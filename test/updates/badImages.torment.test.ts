@@ -144,3 +144,18 @@ test('UPDATE-3: the command of the message undoes the update, and the loop does 
   await pause(12_000);
   expect(await selfman('operations')).not.toMatch(/rehearsal|update/);
 });
+
+test('UPDATE-2: a rollback refuses during a migration, and a cancellation takes the data back', async () => {
+  await publish({ MIGRATION_SECONDS: '20' });
+  await selfman('updates check notes');
+
+  await eventually(async () => {
+    const { rollout, instances } = await reportOf(bed.first, 'notes');
+    expect(rollout).toMatchObject({ isUpdate: true, phase: 'replacing' });
+    expect(instances).toMatchObject([{ release: rollout.to }]);
+  }, operationMsMax);
+
+  expect(await selfman('rollback notes --to 1')).toMatch(/^Failed.*selfman operations cancel notes/s);
+  expect(await selfman('operations cancel notes')).toContain('The update of notes is cancelled');
+  await eventually(async () => expect(await page('report')).toBe('schema 1\n'), commandMsMax);
+});

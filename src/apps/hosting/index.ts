@@ -237,6 +237,7 @@ export {
   isClosed,
   isHeldBack,
   isSettling,
+  isUncheckedUpdate,
   needsWorkflow,
   notBegun,
   releaseOfService,

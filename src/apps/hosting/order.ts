@@ -29,7 +29,7 @@ import { canaryShare, keeperStartMsDefault, standbyPeersMax } from './limits.ts'
 import { homeOf } from './locality/home.ts';
 import type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 import { runsOnce } from './placement.ts';
-import { isClosed, releaseOfService, restoreStop } from './points/guard.ts';
+import { isClosed, isUncheckedUpdate, releaseOfService, restoreStop } from './points/guard.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
 import { touchesData } from './rollout/regression.ts';
 import { restartsOf } from './rollout/restarts.ts';
@@ -333,7 +333,7 @@ function failingDataOf({ app, placed }: PlacedApp, hosts: readonly Host[]): read
 /** While a peer hands over, marks the services whose instance must end before its successor starts. */
 function withMoves<T extends Route | Endpoint>(targets: readonly T[], app: App, hosts: readonly Host[]): readonly T[] {
   // The clients of an update wait as long.
-  if (isClosed(app) && app.rollout!.guard!.isExclusive) return targets.map((target) => ({ ...target, isMoving: true }));
+  if (isUncheckedUpdate(app)) return targets.map((target) => ({ ...target, isMoving: true }));
 
   const release = releaseOf(app, app.live);
   if (release === undefined || app.isStopped || !hosts.some(({ isLeaving }) => isLeaving)) return targets;

@@ -28,7 +28,7 @@ export function returnText(app: AppReport): string {
 
   const hasData =
     app.rollout?.choice === undefined && services.some(({ data, kind }) => data !== undefined || kind === 'store');
-  const advice = `The failed release may have changed the data. If v${release} refuses it, deploy the newer version again, or see selfman backups restore.`;
+  const advice = `The failed release may have changed the data. If v${release} refuses it, deploy the newer version again, or restore a point: selfman points ${name}`;
   return [`v${release} does not serve yet. See selfman logs ${name}.`, ...outages, ...(hasData ? [advice] : [])].join(
     '\n',
   );

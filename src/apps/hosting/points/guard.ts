@@ -61,6 +61,11 @@ export function isClosed(app: App): boolean {
   return isIn(app, ['stopping', 'saving-last', 'started', 'undoing']) && app.rollout!.guard!.obstacle === undefined;
 }
 
+/** UPDATE-2: whether the release of an update may be working on the data, which goes back if it fails. */
+export function isUncheckedUpdate(app: App): boolean {
+  return app.rollout?.guard?.isExclusive === true && isClosed(app);
+}
+
 /** Whether the rollout has failed, and it is still open what happens to the data. */
 export function isSettling(app: App): boolean {
   return isIn(app, ['undoing', 'ending', 'keeping']);

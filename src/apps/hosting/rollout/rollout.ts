@@ -15,7 +15,7 @@ import type { Host, InstanceReport } from '../instance.ts';
 import { capacityWaitMs, containerRetriesMax, containerRetryMsMax, rollbacksKept, slowPasses } from '../limits.ts';
 import { claimedBytes, needOf } from '../memory/need.ts';
 import { type AppSnapshot, isOnceIn } from '../placement.ts';
-import { isClosed, isSettling, isWaitingForPoint, withGuard } from '../points/guard.ts';
+import { isClosed, isSettling, isUncheckedUpdate, isWaitingForPoint, withGuard } from '../points/guard.ts';
 import { advanceGuard, afterFailure, beginStopping, replacesData } from '../points/guardSteps.ts';
 import { quantile } from '../scaling/latency.ts';
 import { added, type Figures, noFigures, type TrafficHistory } from '../scaling/trafficHistory.ts';
@@ -149,7 +149,7 @@ function startFault(snapshot: AppSnapshot, release: Release): string | undefined
 
   // UPDATE-2: a second attempt may start on what a failed migration has left.
   const { app } = snapshot;
-  const mustNotCrash = app.rollout!.guard?.isExclusive && isClosed(app);
+  const mustNotCrash = isUncheckedUpdate(app);
   const hasCrashed = ({ service, state, restarts }: InstanceReport): boolean =>
     (state === 'failing' || restarts > 0) && !hasSameImage(service, releaseOf(app, app.live)!, release);
 

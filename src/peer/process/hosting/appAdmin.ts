@@ -17,6 +17,7 @@ import {
   type Host,
   isRollingOut,
   isStepIn,
+  isUncheckedUpdate,
   keeperFor,
   keptReleasesOf,
   newApp,
@@ -582,6 +583,12 @@ function refuseBesideData(state: AppState, isMigrating: boolean): void {
   if (claim !== undefined && claim.kind !== 'restore-point' && isMigrating)
     throw new Error(
       `its release command must not run during ${claim.title}. To end that: selfman operations cancel ${claim.id}`,
+    );
+
+  // UPDATE-2: the old release would start on the data that the new one has migrated.
+  if (isUncheckedUpdate(state.app!))
+    throw new Error(
+      `${state.name} is being updated. To end that, and take its data back: selfman operations cancel ${state.name}`,
     );
 }
 
