@@ -50,10 +50,12 @@ async function checkRelations(server: PostgresServer, database: string, signal: 
   });
   if (!canCheck) return;
 
-  const env = { PGHOST: home.socketFolder, PGUSER: superuser, PGDATABASE: database };
+  const env = { PGHOST: home.socketFolder, PGUSER: superuser };
+  // It would read a bare name with `=` as a connection string.
+  const connection = `dbname='${database.replace(/['\\]/g, '\\$&')}'`;
   const amcheck = (...words: string[]) =>
     home.run(
-      ['pg_amcheck', '--install-missing', '--on-error-stop', ...words],
+      ['pg_amcheck', '--install-missing', '--on-error-stop', ...words, connection],
       { env, hasErrorsOnStdout: true },
       signal,
     );
