@@ -50,6 +50,17 @@ async function whileWriting(work) {
   return result;
 }
 
+async function untilLoopMigrates() {
+  await publish({ MIGRATION_SECONDS: '20' });
+  await selfman('updates check notes');
+
+  await eventually(async () => {
+    const { rollout, instances } = await reportOf(bed.first, 'notes');
+    expect(rollout).toMatchObject({ isUpdate: true, phase: 'replacing' });
+    expect(instances).toMatchObject([{ release: rollout.to }]);
+  }, operationMsMax);
+}
+
 beforeAll(async () => {
   registry = await startWithImages(bed, { 'notes:1.0.0': 'notes' });
   outside = await OutsideServer.start(bed);
@@ -146,16 +157,18 @@ test('UPDATE-3: the command of the message undoes the update, and the loop does 
 });
 
 test('UPDATE-2: a rollback refuses during a migration, and a cancellation takes the data back', async () => {
-  await publish({ MIGRATION_SECONDS: '20' });
-  await selfman('updates check notes');
-
-  await eventually(async () => {
-    const { rollout, instances } = await reportOf(bed.first, 'notes');
-    expect(rollout).toMatchObject({ isUpdate: true, phase: 'replacing' });
-    expect(instances).toMatchObject([{ release: rollout.to }]);
-  }, operationMsMax);
+  await untilLoopMigrates();
 
   expect(await selfman('rollback notes --to 1')).toMatch(/^Failed.*selfman operations cancel notes/s);
   expect(await selfman('operations cancel notes')).toContain('The update of notes is cancelled');
   await eventually(async () => expect(await page('report')).toBe('schema 1\n'), commandMsMax);
+});
+
+test('UPDATE-5: a deployment that waits for an update keeps its image, and the message keeps its undo', async () => {
+  await untilLoopMigrates();
+
+  expect(await deploy()).toMatch(new RegExp(`Choosing its images again.*web keeps notes:1.0.${patch} from`, 's'));
+  expect(await page('report')).toBe(`schema ${patch + 1}\n`);
+  await eventually(async () => expect(outside.notices.at(-1)).toMatch(`to notes:1.0.${patch}, as v`));
+  expect(outside.notices.at(-1)).toMatch(/apps restore notes --point p\d+$/);
 });

@@ -32,7 +32,7 @@ create unlogged table drafts as select 'kept' as text;
 create table documents (id serial primary key, body text, place vector(3));
 create index on documents using hnsw (place vector_l2_ops) where id <= 1000;
 select lo_from_bytea(77, 'large');
-create database "other's db";
+create database "other's db=1";
 alter role all set lock_timeout = '77s';
 alter system set work_mem = '9MB';`;
 
@@ -189,7 +189,7 @@ test('PG-20: 15 becomes 18 while a client writes, also if the peer that copies i
     await upgrade;
 
     expect(await outputOf(home, `operations follow ${(await upgradeAt(home)).id}`)).toMatch(
-      /db runs PostgreSQL 18.*The standbys follow, and the new version has its first backup/s,
+      /db runs PostgreSQL 18.*the new version has its first backup, and its other copies follow/s,
     );
     await eventually(async () => expect((await reportOf(home, 'shop')).release).toBe(2));
   });
@@ -202,7 +202,7 @@ test('PG-20: 15 becomes 18 while a client writes, also if the peer that copies i
     'kept|large|9MB',
   );
   expect(await sql('show lock_timeout')).toBe('77s');
-  expect(await sql("select count(*) from pg_database where datname like 'other_s db'")).toBe('1');
+  expect(await sql("select count(*) from pg_database where datname like 'other_s db=1'")).toBe('1');
   expect(await sql('select count(*) > 0 from orders', "PGUSER=reader PGPASSWORD='of the reader'")).toBe('t');
 
   await untilCopiesFollow(home, operationMsMax);
@@ -220,4 +220,13 @@ test('a time before the upgrade can be restored, and that can be undone', async 
   await outputOf(home, /To undo this restore: selfman (.*)/.exec(output)[1]);
   expect(await sql('show server_version')).toMatch(/^18/);
   expect(await numbers()).toEqual(later);
+});
+
+test('a rollback leaves the database at 18, says so, and can be rehearsed', async () => {
+  expect(await outputOf(home, 'rollback shop --to 1')).toMatch(/db stays PostgreSQL 18.*v1 is live/s);
+  expect(await outputOf(home, 'updates check shop')).toContain('db runs PostgreSQL 18, which v1 does not name');
+
+  await untilCopiesFollow(home, operationMsMax);
+  await home.selfman('backups now', operationMsMax);
+  expect(await deploy('pgvector:18', '--rehearse')).toContain('The rehearsal has passed');
 });

@@ -141,7 +141,15 @@ export {
   surveyMs,
   volumesMax,
 } from './data/limits.ts';
-export { cronObstacle, type MajorChange, majorChangesIn, majorProblemOf } from './data/majorChange.ts';
+export {
+  cronObstacle,
+  type KeptVersion,
+  keptVersionsOf,
+  type MajorChange,
+  majorChangesIn,
+  majorProblemOf,
+  releasesWithOtherServers,
+} from './data/majorChange.ts';
 export { baseDelayMsOf, bestForBackups, ownBackupsOf, restoresCopy, sourceOfRestore } from './data/restoreRules.ts';
 export { withFailedRestore } from './data/restoreWatch.ts';
 export type { DataMember } from './data/situation.ts';
@@ -355,7 +363,7 @@ export {
   taggedImageOf,
   versionOf,
 } from './updates/imageTags.ts';
-export { withKeptImages, withUpdatedTags } from './updates/keptImages.ts';
+export { wasUpdatedSince, withKeptImages, withUpdatedTags } from './updates/keptImages.ts';
 export {
   type AppUpdates,
   hasImages,

@@ -40,6 +40,10 @@ export async function rollback(name: string, { to, ...flags }: PeerFlags & { rea
   if (changedSecrets !== undefined)
     console.log(`Warning: v${release} has other values of ${changedSecrets.join(', ')}, or none.`);
   if (newerSecrets !== undefined) console.log(newerSecretsText(name, newerSecrets));
+  for (const { service, major } of changed.keptVersions ?? [])
+    console.log(
+      `${service} stays PostgreSQL ${major}. Only a restore point brings another version: selfman points ${name}`,
+    );
 
   if (waitingRelease === undefined) await followRollout(name, release, flags);
   else console.log(waitingText(name, waitingRelease));

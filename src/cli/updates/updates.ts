@@ -1,6 +1,7 @@
 import {
   type AppUpdatesReport,
   noImagesText,
+  sameImageText,
   textOfChanges,
   type UpdateReport,
   unknownResult,
@@ -14,6 +15,7 @@ import { Exit } from '../core/exit.ts';
 import { printJson } from '../core/format.ts';
 import { detailLines, overviewLines } from './updateLines.ts';
 
+const notKnown = 'Some updates are not known.';
 const notPassed = 'The rehearsal has not passed';
 
 export async function listUpdates(
@@ -32,7 +34,7 @@ export async function checkUpdates(name: string | undefined, flags: PeerFlags): 
 
   const reports = (await readAll(flags)).filter(({ app }) => names.includes(app));
   console.log(overviewLines(reports).join('\n'));
-  if (reports.some(({ problem }) => problem !== undefined)) throw new Exit(1, 'Some registries gave no answer.');
+  if (reports.some(({ problem }) => problem !== undefined)) throw new Exit(1, notKnown);
 }
 
 export function rehearseUpdates(name: string, flags: PeerFlags): Promise<void> {
@@ -49,9 +51,12 @@ export function applyUpdates(
     if (!(await read())?.isRehearsed)
       await rehearse(app, service, flags).catch(async (error: Error) => {
         const isUnknown = error instanceof Exit && error.message.startsWith(`${notPassed}: ${unknownResult}`);
-        if (!isUnknown) throw error;
+        if (!isUnknown || error.message.includes(sameImageText)) throw error;
         if (!acceptUnknown)
-          throw new Exit(1, `${error.message}\nTo update all the same: selfman updates apply ${name} --accept-unknown`);
+          throw new Exit(
+            1,
+            `${error.message}\nIf only the rehearsal is at fault: selfman updates apply ${name} --accept-unknown`,
+          );
 
         console.log(error.message);
       });
@@ -76,7 +81,7 @@ async function forEachUpdate(
     changes.some((one) => one.service === (service ?? one.service)),
   );
   if (chosen.length === 0) console.log(overviewLines([report]).join('\n'));
-  if (chosen.length === 0 && report.problem !== undefined) throw new Exit(1, 'Some registries gave no answer.');
+  if (chosen.length === 0 && report.problem !== undefined) throw new Exit(1, notKnown);
   if (chosen.length === 0 && service !== undefined) console.log(`${name} has no update.`);
 
   const failures: string[] = [];
@@ -86,11 +91,15 @@ async function forEachUpdate(
 
     await run(app, serviceOf(update)).catch((error: Error) => {
       if (!(error instanceof Exit) || error.code !== 1) throw error;
-      failures.push(error.message);
+      if (error.message.includes(sameImageText)) return console.log(`Nothing is to be done: ${sameImageText}.`);
+      if (chosen.length === 1) throw error;
+
+      console.error(error.message);
+      failures.push(`${app}.${serviceOf(update)}`);
     });
   }
 
-  if (failures.length > 0) throw new Exit(1, failures.join('\n'));
+  if (failures.length > 0) throw new Exit(1, `Failed: ${failures.join(', ')}.`);
 }
 
 /** Returns the application of `APP` or `APP.SERVICE`. Exits if there is none. */

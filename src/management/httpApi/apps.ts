@@ -346,6 +346,8 @@ export interface Changed {
   readonly changedSecrets?: readonly string[];
   /** After a rollback or a return: the secrets that the next deployment gets with newer values. */
   readonly newerSecrets?: readonly string[];
+  /** After a rollback: the databases that keep another major version than the release names. */
+  readonly keptVersions?: readonly { readonly service: string; readonly major: number }[];
   /** The application is removed, and can be brought back. */
   readonly isRestorable?: true;
   /** It has generated secrets, which stay like all others. */

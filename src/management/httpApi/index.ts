@@ -156,6 +156,7 @@ export {
   type ImageVersion,
   noImagesText,
   type RehearsalReport,
+  sameImageText,
   textOfChanges,
   type UpdateReport,
   unknownResult,

@@ -86,3 +86,6 @@ export function noImagesText(app: string): string {
 
 /** The start of the problem of a rehearsal that has proved nothing. */
 export const unknownResult = 'its result is unknown';
+
+/** Ends a rehearsal early. The live release then has the new digest. */
+export const sameImageText = 'the new digest has the same image for this architecture';

@@ -1,4 +1,5 @@
 /** UPDATE-5: a deployment does not put an older or a rejected image on data unasked. */
+import { type App, releaseOf } from '../app.ts';
 import type { StoredService } from '../service/index.ts';
 import { compareTags, taggedImageOf } from './imageTags.ts';
 import { type AppUpdates, imageVersionOf } from './offers.ts';
@@ -43,6 +44,16 @@ export function withKeptImages(
   });
 
   return { services, notes };
+}
+
+/** Whether an update has changed an image of the live release between two states of an application. */
+export function wasUpdatedSince(before: App, app: App): boolean {
+  const imageIn = (one: App, service: string) =>
+    releaseOf(one, one.live)?.services.find(({ name }) => name === service)?.container?.image;
+
+  return (releaseOf(app, app.live)?.services ?? []).some(
+    ({ name, container }) => container?.image?.isUpdated && container.image.digest !== imageIn(before, name)?.digest,
+  );
 }
 
 /** Returns undefined if the service gets the image that was pulled. */

@@ -37,6 +37,8 @@ export interface Notice {
 export interface Attempt {
   readonly release: number;
   readonly changes: readonly ImageChange[];
+  /** The restore point before it, from the admission of its clients on. */
+  readonly point?: number | undefined;
 }
 
 /** By digest: the major version of an image whose tag has none; null if no other tag shows it. */

@@ -42,14 +42,15 @@ export type AttemptEnd = { readonly text: string } & (
 );
 
 /** Returns undefined while the rollout of an update goes on. */
-export function endOfAttempt(app: App, { release, changes }: Attempt): AttemptEnd | undefined {
+export function endOfAttempt(app: App, attempt: Attempt): AttemptEnd | undefined {
+  const { release, changes } = attempt;
   const { name, rollout } = app;
   const isOwn = rollout?.to === release;
   if (isOwn && (isRollingOut(app) || isSettling(app))) return undefined;
 
   const versions = textOfChanges(changes);
   if (releaseOf(app, release)?.wasLive || hasImages(releaseOf(app, app.live), changes, 'to'))
-    return { outcome: 'applied', text: `${name} was updated ${versions}, as v${release}. ${undoText(app, release)}` };
+    return { outcome: 'applied', text: `${name} was updated ${versions}, as v${release}. ${undoText(app, attempt)}` };
 
   const reason = isOwn
     ? rollout.reason.replace(/\.$/, '')
@@ -89,8 +90,8 @@ function withNotice(record: AppUpdates, text: string, isGood: boolean, atMs: num
   return { ...record, notice: { text, atMs, isGood, receivers: [] } };
 }
 
-function undoText({ name, rollout }: App, release: number): string {
-  const point = rollout?.to === release ? rollout.guard?.point : undefined;
+function undoText({ name, rollout }: App, attempt: Attempt): string {
+  const point = rollout?.to === attempt.release ? rollout.guard?.point : attempt.point;
   if (point === undefined) return `To undo that: selfman rollback ${name}`;
 
   return `To undo that, with all later changes of its data: selfman apps restore ${name} --point ${pointNameOf(point)}`;

@@ -18,8 +18,10 @@ import {
   isRollingOut,
   isStepIn,
   isUncheckedUpdate,
+  type KeptVersion,
   keeperFor,
   keptReleasesOf,
+  keptVersionsOf,
   newApp,
   noPlacements,
   operatorStop,
@@ -35,6 +37,7 @@ import {
   runOf,
   servicesOpenedBy,
   unusedSecrets,
+  wasUpdatedSince,
   withCancelledRuns,
   withoutStop,
   withRenewedRemoval,
@@ -105,6 +108,9 @@ interface ReleaseRequest {
   make(app: App, all: readonly App[]): ReleaseContent | undefined;
 }
 
+/** UPDATE-5: the problem of a deployment that has chosen its images before an update. */
+export const updatedMeanwhile = 'an update has changed its images meanwhile';
+
 const { subtle } = webcrypto;
 const idBytes = 4;
 const exclusiveKinds: readonly OperationReport['kind'][] = [
@@ -151,6 +157,7 @@ export class AppAdmin {
 
       const converted = before && convertedSince(before, app);
       if (converted !== undefined) throw new Error(`${converted} became a managed database meanwhile. Deploy again`);
+      if (before !== undefined && wasUpdatedSince(before, app)) throw new Error(updatedMeanwhile);
       if (before !== undefined && wouldUndoDomains(plan, before, app))
         throw new Error(`the domains of ${name} have changed meanwhile. Deploy again`);
 
@@ -177,7 +184,9 @@ export class AppAdmin {
     if (released.ok) return success(released.value!.rollout!.to);
 
     // A release that may still be stored needs its files, and so does the next attempt of one that waits.
-    const mayNeedFiles = [outcomeIsOpen, mustWaitFor].some((start) => released.error.startsWith(start));
+    const mayNeedFiles = [outcomeIsOpen, mustWaitFor, updatedMeanwhile].some((start) =>
+      released.error.startsWith(start),
+    );
     if (!mayNeedFiles) void this.#store.removeFiles([files]);
     return released;
   }
@@ -299,6 +308,7 @@ export class AppAdmin {
   ): Promise<Result<Changed, string>> {
     let dropped: readonly string[] = [];
     let changedSecrets: readonly string[] = [];
+    let keptVersions: readonly KeptVersion[] = [];
 
     const done = await this.#store.changeInState(name, (state) => {
       const { placed } = state;
@@ -313,6 +323,7 @@ export class AppAdmin {
         );
       if (!isAdmin) refuseOpen(target);
       dropped = droppedAddresses(app, target);
+      keptVersions = keptVersionsOf(name, target, state.sets);
       changedSecrets = differingSecrets(
         secretsAsIn(target, app),
         secretsAsIn(currentRelease(app) ?? target, app),
@@ -343,6 +354,7 @@ export class AppAdmin {
       ...releaseIn(app),
       ...(changedSecrets.length > 0 && { changedSecrets }),
       ...(newerSecrets.length > 0 && { newerSecrets }),
+      ...(keptVersions.length > 0 && { keptVersions }),
       ...(opened.length > 0 && { opened }),
       ...(dropped.length > 0 && { dropped }),
     });

@@ -39,7 +39,7 @@ import type { MaintenanceTerm } from '../records/index.ts';
 import type { AppRuntime, HostRunner } from '../runtime/index.ts';
 import { AppStore, type Client, printLine } from '../runtime/index.ts';
 import { Turn, type Waiter, whenFree } from '../workflows/index.ts';
-import { AppAdmin, type CommandRequest, type Deployment, type SecretChanges } from './appAdmin.ts';
+import { AppAdmin, type CommandRequest, type Deployment, type SecretChanges, updatedMeanwhile } from './appAdmin.ts';
 import { AppLifecycle } from './appLifecycle.ts';
 import { AppRemoval } from './appRemoval.ts';
 import { appReports } from './appReports.ts';
@@ -54,6 +54,12 @@ import { buildRelease } from './releaseBuild.ts';
 import { removeRestoreFences } from './restoreFence.ts';
 import { ServiceTunnels } from './serviceTunnels.ts';
 import { completeWithUpdates } from './updatedImages.ts';
+
+/** The release that a deployment would make, and the application when its images were chosen. */
+export interface Draft {
+  readonly content: ReleaseContent;
+  readonly before: App;
+}
 
 export interface DeployOptions {
   /** Secrets that the application gets first, and whether an administrator sets them. */
@@ -275,16 +281,17 @@ export class HostedApps {
         `Generated ${generated.value.join(', ')}. To see them: selfman secrets generated ${name}`,
       );
 
-    const built = await this.#complete(name, request, unused.value, client);
-    return built.ok ? this.#release(name, built.value, client, turn) : built;
+    for (;;) {
+      const built = await this.#complete(name, request, unused.value, client);
+      const released = built.ok ? await this.#release(name, built.value, client, turn) : built;
+      if (released.ok || released.error !== updatedMeanwhile) return released;
+
+      await printLine(client, `${name} was updated meanwhile. Choosing its images again.`);
+    }
   }
 
   /** Returns the release that a deployment would make of a live application. It changes only generated secrets. */
-  async draft(
-    name: string,
-    request: Deployment & DeployOptions,
-    client: Client,
-  ): Promise<Result<ReleaseContent, string>> {
+  async draft(name: string, request: Deployment & DeployOptions, client: Client): Promise<Result<Draft, string>> {
     const { plan, secrets } = request;
     const read = async () => (await this.#store.apps())?.find((app) => app.name === name && app.live !== 0);
     if ((await read()) === undefined) return failure(`${name} has no live release to compare this one with`);
@@ -297,7 +304,10 @@ export class HostedApps {
     if (!built.ok) return built;
 
     const app = await read();
-    return app === undefined ? failure(unreachable) : this.admin.draft(app, built.value, secrets?.values);
+    if (app === undefined) return failure(unreachable);
+
+    const content = await this.admin.draft(app, built.value, secrets?.values);
+    return content.ok ? success({ content: content.value, before: built.value.before ?? app }) : content;
   }
 
   /** Pulls the images of the services that have none yet. */

@@ -420,11 +420,11 @@ async function beginTrial(
   const draft = await apps.draft(app, request, client);
   if (!draft.ok) return { kind: 'error', error: draft.error };
 
-  const content = draft.value;
+  const { content } = draft.value;
   const begin = () =>
     isRehearsal
       ? updates.rehearse({ app, content }, request.by)
-      : updates.upgrade(app, content, request.by, acceptsUnknown);
+      : updates.upgrade(app, draft.value, request.by, acceptsUnknown);
   const begun = await whenFree(begin, {
     left: client.left,
     say: (text) => printLine(client, text),

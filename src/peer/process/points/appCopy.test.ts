@@ -13,3 +13,23 @@ test('a copy takes no address and no port of its original', () => {
 
   expect([service.domains, service.extraAddresses, publicPortsOf(service)]).toEqual([[], undefined, []]);
 });
+
+test('a copy has an image for each major version that its databases may have, and starts its own release', () => {
+  const withVersion = (app, version) => {
+    const db = {
+      ...web,
+      name: 'db',
+      kind: 'store',
+      engine: 'postgres',
+      postgres: { version },
+      container: { mounts: [] },
+    };
+    return withRelease(app, { services: [db], jobs: [], prepare: '', files: '', secrets: {} }, 0);
+  };
+  const original = [15, 18, 18].reduce(withVersion, newApp('shop'));
+
+  const { releases, rollout } = copyOf(original, 'copy', 1, 'admin');
+
+  expect(releases.map(({ services }) => services[0].postgres.version)).toEqual([18, 15]);
+  expect(rollout.to).toBe(releases[1].number);
+});

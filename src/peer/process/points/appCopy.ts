@@ -5,7 +5,9 @@ import {
   type Container,
   newApp,
   operatorStop,
+  type Release,
   releaseOf,
+  releasesWithOtherServers,
   withRelease,
   withStop,
 } from '../../../apps/hosting/index.ts';
@@ -18,21 +20,39 @@ import { readAppState } from '../workflows/index.ts';
 
 /** It has no domains and ports, which belong to the original. It stays stopped, because it has the secrets of that. */
 export function copyOf(original: App, name: string, number: number, by: string): App {
-  const { number: _number, atMs: _at, wasLive: _was, remembered: _options, ...release } = releaseOf(original, number)!;
+  const release = releaseOf(original, number)!;
+  const releases = releasesWithOtherServers(original, release).map((one, i) => ({
+    ...privateContentOf(one),
+    number: i + 1,
+    atMs: one.atMs,
+    wasLive: false,
+  }));
+  const content = { ...privateContentOf(release), isPrepared: true };
+  const secrets = Object.fromEntries(
+    Object.entries(release.secrets).filter(([secret]) => Object.hasOwn(original.secrets, secret)),
+  );
+
+  const empty: App = {
+    ...newApp(name),
+    releases,
+    secrets,
+    dataFrom: original.name,
+    awaitsData: true,
+    areJobsHeld: true,
+  };
+  const stop = { owner: operatorStop, by, atMs: Date.now(), reason: `it has the secrets of ${original.name}` };
+  return withStop(withRelease(empty, content, Date.now(), { by }), stop);
+}
+
+function privateContentOf({ number: _number, atMs: _at, wasLive: _was, remembered: _options, ...release }: Release) {
   const services = release.services.map(({ publicPorts: _ports, unchangedSince: _since, ...service }) => ({
     ...service,
     domains: [],
     extraAddresses: undefined,
     container: service.container && withoutPublishedPorts(service.container),
   }));
-  const content = { ...release, services, changedSecrets: undefined, isPrepared: true };
-  const secrets = Object.fromEntries(
-    Object.entries(release.secrets).filter(([secret]) => Object.hasOwn(original.secrets, secret)),
-  );
 
-  const empty: App = { ...newApp(name), secrets, dataFrom: original.name, awaitsData: true, areJobsHeld: true };
-  const stop = { owner: operatorStop, by, atMs: Date.now(), reason: `it has the secrets of ${original.name}` };
-  return withStop(withRelease(empty, content, Date.now(), { by }), stop);
+  return { ...release, services, changedSecrets: undefined };
 }
 
 function withoutPublishedPorts(container: Container): Container {

@@ -218,7 +218,7 @@ async function beginRollout(tx: RecordTransaction, { input, state, say }: Commit
 async function finish(_: RecordTransaction, { state, say }: Commit): Promise<void> {
   say(
     state.isProtected
-      ? 'The standbys follow, and the new version has its first backup.'
+      ? 'By now the new version has its first backup, and its other copies follow.'
       : 'Warning: a standby or the first backup is still missing. selfman apps data shows why.',
   );
 }

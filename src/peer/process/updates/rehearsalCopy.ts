@@ -6,6 +6,7 @@ import {
   type Release,
   type ReleaseContent,
   releaseOf,
+  releasesWithOtherServers,
   withRelease,
 } from '../../../apps/hosting/index.ts';
 import { neverSleeps } from '../../../management/autopilot/index.ts';
@@ -28,17 +29,26 @@ export async function addRehearsalCopy(
 
   const next = withRelease(original, content, Date.now());
   const [live, candidate] = [original.live, next.rollout!.to].map((number) => copiedRelease(next, name, number));
+  const others = releasesWithOtherServers(original, live!).map(({ number }) => ({
+    ...copiedRelease(next, name, number),
+    wasLive: false,
+  }));
   const expiresMs = Date.now() + copyLifeMs;
 
   const { stops: _stops, ...copy } = copyOf(original, name, original.live, 'the system');
-  const own = { releases: [live!, candidate!], paused: original.paused, isRehearsal: true, expiresMs } as const;
+  const own = {
+    releases: [...others, live!, candidate!],
+    paused: original.paused,
+    isRehearsal: true,
+    expiresMs,
+  } as const;
   tx.put(apps.at(name), withStartOf({ ...copy, ...own }, live!.number));
   tx.put(previews.at(name), { expiresMs, domains: [] });
 }
 
 function copiedRelease(app: App, name: string, number: number): Release {
   const { services, wasLive } = releaseOf(app, number)!;
-  const [copy] = copyOf(app, name, number, 'the system').releases as [Release];
+  const copy = copyOf(app, name, number, 'the system').releases.at(-1)!;
 
   return {
     ...copy,

@@ -19,7 +19,12 @@ import {
   withoutStops,
 } from '../../../apps/hosting/index.ts';
 import { runsCode } from '../../../apps/hosting/service/index.ts';
-import type { AppReport, ImageChange, RehearsalReport } from '../../../management/httpApi/index.ts';
+import {
+  type AppReport,
+  type ImageChange,
+  type RehearsalReport,
+  sameImageText,
+} from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { whenAnswered } from '../data/index.ts';
 import { existing } from '../hosting/index.ts';
@@ -78,7 +83,7 @@ export class RehearsalWork {
     if (!hasSameImages(live, content)) return { release: app.live, content };
 
     await this.#renameImages(app.live, content, context);
-    throw new Error('the new digest has the same image for this architecture, so nothing is to be done');
+    throw new Error(sameImageText);
   }
 
   async #renameImages(number: number, { services }: ReleaseContent, context: RehearsalRun): Promise<void> {
@@ -232,7 +237,7 @@ export class RehearsalWork {
 
   /** A second attempt may have started on what a failed migration has left. */
   async #crashAtStart(copy: App, context: RehearsalRun): Promise<string | undefined> {
-    const [live, next] = copy.releases as [Release, Release];
+    const [live, next] = copy.releases.slice(-2) as [Release, Release];
     const { instances } = await this.#reportOf(context);
     const crashed = instances.find(({ service, restarts }) => restarts > 0 && !hasSameImage(service, live, next));
 
@@ -264,7 +269,7 @@ export class RehearsalWork {
 
   /** Returns the release command, and the instances of the new release. Of those with an unchanged image there is no news. */
   async #changedIdsOf(copy: App, context: RehearsalRun): Promise<readonly string[]> {
-    const [live, next] = copy.releases as [Release, Release];
+    const [live, next] = copy.releases.slice(-2) as [Release, Release];
     const placed = await whenAnswered(() => context.records.get(systemRecords.placements.at(copy.name)), context);
     const instances = (placed?.instances ?? []).filter(({ release }) => release === next.number);
     const changed = instances.filter(({ service }) => !hasSameImage(service, live, next));

@@ -55,6 +55,7 @@ interface State {
   /** Sealed: the replies of the live release. */
   readonly before: string;
   readonly release: number;
+  readonly point: number | undefined;
   /** Why it could not begin, or why its rollout has failed after clients had reached it. */
   readonly problem: string | undefined;
 }
@@ -209,11 +210,18 @@ async function check(parts: UpdateParts, context: Run): Promise<string | undefin
   return isDoubtful ? `${interrupted}, because a peer was absent, and ${damage}` : damage;
 }
 
-async function admit(tx: RecordTransaction, { input, state: { release } }: Commit): Promise<void> {
+async function admit(tx: RecordTransaction, { input, state: { release } }: Commit): Promise<Partial<State>> {
   const app = existing(input.app, await tx.get(apps.at(input.app)));
   if (hasFailed(app, release!)) throw new Error(`v${release} has failed: ${app.rollout!.reason}`);
 
   if (isUnchecked(app, release)) tx.put(apps.at(app.name), withClients(app));
+
+  // A deployment that waits may replace the rollout before its end is noted.
+  const point = app.rollout?.to === release ? app.rollout?.guard?.point : undefined;
+  const record = await tx.get(updates.at(app.name));
+  if (record?.attempt !== undefined) tx.put(updates.at(app.name), { ...record, attempt: { ...record.attempt, point } });
+
+  return { point };
 }
 
 async function whenEnded(context: Run): Promise<AttemptEnd> {
@@ -231,7 +239,7 @@ async function finish(tx: RecordTransaction, { input, state, say }: Commit): Pro
   const record = (await tx.get(updates.at(app.name))) ?? noUpdates;
   tx.put(updates.at(app.name), withEndedAttempt(app, record, Date.now()));
 
-  const end = endOfAttempt(app, { release: state.release!, changes: input.changes })!;
+  const end = endOfAttempt(app, { release: state.release!, changes: input.changes, point: state.point })!;
   if (end.outcome === 'applied') say(end.text);
 
   return { problem: end.outcome === 'applied' ? undefined : end.text.replace(/\.$/, '') };

@@ -6,18 +6,19 @@ import {
   entryOf,
   isRehearsed,
   isSameChange,
+  keptVersionsOf,
   noUpdates,
   type Offer,
   obstacleOfApp,
   offersFor,
   type Page,
-  type ReleaseContent,
   registrySecret,
   releaseOf,
   textOfAddress,
   type UpdateSubject,
   updatableReleaseOf,
   updatesReportOf,
+  wasUpdatedSince,
   withSightings,
 } from '../../../apps/hosting/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
@@ -32,8 +33,9 @@ import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import { unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
+import type { Draft } from '../hosting/index.ts';
 import { LoopAdmin } from '../loops/index.ts';
-import type { WorkflowRecord, Workflows } from '../workflows/index.ts';
+import { readAppState, type WorkflowRecord, type Workflows } from '../workflows/index.ts';
 import type { databaseUpgrade } from './databaseUpgrade.ts';
 import { findUpdates } from './imageSearch.ts';
 import { checkMsMax } from './limits.ts';
@@ -149,14 +151,23 @@ export class UpdateAdmin {
     const logins = sealed && parts.seal.canOpen(sealed) ? parts.seal.open(sealed) : '';
     const registry = registryOf(parts.runner, { app: name, logins }, AbortSignal.timeout(checkMsMax));
 
+    const state = await root.records.transact((tx) => readAppState(tx, name));
+    if (!state.ok) return state;
+
+    const kept = keptVersionsOf(name, release, state.value.sets);
+    const services = release.services.filter((one) => !kept.some(({ service }) => service === one.name));
+    const misfit = kept.map(
+      ({ service, major }) => `${service} runs PostgreSQL ${major}, which v${app.live} does not name`,
+    );
+
     const { found, announcements, failures, majors } = await findUpdates(
-      release,
+      { services },
       settings.reach,
       registry,
       record.majors,
     );
     const pages = sealPages(parts.seal, await pagesInUse(parts, name, release, record.pages));
-    const check = { atMs: Date.now(), basis: basisOf(subject.value), problem: failures[0]?.problem };
+    const check = { atMs: Date.now(), basis: basisOf(subject.value), problem: failures[0]?.problem ?? misfit[0] };
     const isUnknown = ({ changes }: Offer): boolean =>
       failures.some((one) => one.services.includes(changes[0]!.service));
 
@@ -182,7 +193,7 @@ export class UpdateAdmin {
   /** Begins to deploy a release that upgrades databases. The value is undefined if it upgrades none. */
   async upgrade(
     app: string,
-    content: ReleaseContent,
+    { content, before }: Draft,
     by: string,
     acceptsUnknown = false,
   ): Promise<Result<string | undefined, string>> {
@@ -194,6 +205,9 @@ export class UpdateAdmin {
 
     const majors = majorChangesAmong(data.value, app, content);
     if (majors.length === 0) return success(undefined);
+
+    if (known.value && wasUpdatedSince(before, known.value))
+      return failure(`${app} was updated meanwhile. Deploy again`);
 
     const live = known.value && releaseOf(known.value, known.value.live);
     const textOf = (plan: AppPlan | undefined): string =>

@@ -1,6 +1,6 @@
 /** OPS-4: one change of an application at a time. The claim follows from the records, so it cannot outlast its operation. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { hasEnded, isPreparation, isSettling, isUncheckedUpdate, isUnprepared } from '../../../apps/hosting/index.ts';
+import { hasEnded, isHeldBack, isPreparation, isSettling, isUnprepared } from '../../../apps/hosting/index.ts';
 import { failure, type Result } from '../../../foundation/base/index.ts';
 import { mustWaitFor, type OperationReport, originOf } from '../../../management/httpApi/index.ts';
 import { idOfRun, operationsOn } from './appOperations.ts';
@@ -24,8 +24,8 @@ export function claimAgainst(state: AppState, change: ChangeKind): OperationRepo
     if (kind !== 'deployment' && kind !== 'rollback' && kind !== 'run') return true;
     if (kind === 'deployment' && isSettling(app!)) return true;
     if (change === 'start') return false;
-    // UPDATE-2: another release would take the place of the undo.
-    if (kind === 'deployment' && isUncheckedUpdate(app!)) return true;
+    // UPDATE-2: another release would take the place of the undo, or have the former images.
+    if (kind === 'deployment' && app!.rollout!.guard?.isExclusive && !isHeldBack(app!.rollout!)) return true;
     if (kind === 'run') return migrations.some((run) => idOfRun(name, run) === id);
 
     const isMigrating = isUnprepared(app!.rollout!) || migrations.some((run) => run.release === app!.rollout!.to);

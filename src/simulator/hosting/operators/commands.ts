@@ -198,11 +198,12 @@ export class Commands {
   /** `deploy --rehearse`, or with `isUpgrade` `deploy --upgrade-postgres`. */
   rehearse(plan: AppPlan, isUpgrade = false): Promise<Outcome> {
     const begin = async ({ apps, operations: { updates } }: SimulatedPeer): Promise<Result<string, string>> => {
-      const draft = await apps.admin.draft(this.#world.app(appName)!, deploymentOf(plan));
+      const before = this.#world.app(appName)!;
+      const draft = await apps.admin.draft(before, deploymentOf(plan));
       if (!draft.ok) return draft;
       if (!isUpgrade) return updates.rehearse({ app: appName, content: draft.value }, by);
 
-      const begun = await updates.upgrade(appName, draft.value, by);
+      const begun = await updates.upgrade(appName, { content: draft.value, before }, by);
       return begun.ok ? success(begun.value!) : begun;
     };
 
