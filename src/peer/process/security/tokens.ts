@@ -5,6 +5,7 @@ import { passwordBytes, type TokenReport } from '../../../management/httpApi/ind
 import { systemRecords } from '../../../store/records/index.ts';
 import { tokensMax } from '../core/limits.ts';
 import type { RecordStore } from '../core/recordStore.ts';
+import { isRehearsalName } from '../workflows/index.ts';
 
 /** A login that is limited to some applications, as its record has it. */
 export interface Token extends TokenReport {
@@ -22,6 +23,9 @@ export function isAppPattern(text: string): boolean {
 }
 
 export function coversApp({ apps }: Pick<Token, 'apps'>, app: string): boolean {
+  // TOKEN-1: a copy has the data and the secrets of any application.
+  if (isRehearsalName(app)) return apps.includes('*');
+
   const matches = (pattern: string): boolean =>
     pattern.endsWith('*') ? app.startsWith(pattern.slice(0, -1)) : app === pattern;
 

@@ -15,6 +15,7 @@ export {
 export { Turn } from './turn.ts';
 export {
   type CommitContext,
+  isRehearsalName,
   type RunContext,
   rehearsalNameOf,
   type Step,

@@ -11,6 +11,10 @@ export function rehearsalNameOf(id: string): string {
   return `rehearsal-${id}`;
 }
 
+export function isRehearsalName(app: string): boolean {
+  return /^rehearsal-[\da-f]{8}$/.test(app);
+}
+
 /** `Input` and `State` are stored as JSON. Secrets in them must be sealed. */
 export interface Workflow<Input = unknown, State = unknown> {
   readonly kind: WorkflowKind;
