@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { startWithImages } from '../fixtures/containers/containerBed.ts';
 import { reportOf, runIn, writeFiles } from '../fixtures/containers/projects.ts';
+import type { Registry } from '../fixtures/containers/registry.ts';
+import { testImage } from '../fixtures/containers/testImages.ts';
 import { pause } from '../fixtures/peers/processes.ts';
 import { sized } from '../fixtures/size.ts';
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
@@ -11,6 +13,7 @@ import { eventually, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts
 import type { Machine } from '../fixtures/testBed/machine.ts';
 import { startWriting } from '../fixtures/testBed/steadyWriter.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
+import { OutsideServer } from './outsideServer.ts';
 import { operationMsMax, outputOf, setPolicy, untilRehearsalsAreGone } from './updatedSystem.ts';
 
 vi.setConfig({ testTimeout: 2 * operationMsMax });
@@ -19,6 +22,7 @@ const bed = bedForFile();
 /** Each has about a kilobyte. */
 const documents = sized({ small: 5_000, large: 1_900_000 });
 let home = bed.first;
+let registry: Registry;
 
 /** The data folder of one peer is a file system whose size the test sets. */
 const smallDisk = join(bed.machines[2].home, 'a');
@@ -57,7 +61,7 @@ while (1) {
   exec '/app/page';
 }`;
 
-function deploy(image, options = '') {
+function deploy(image, options = '', program = server) {
   const compose = `services:
   web:
     image: shop
@@ -70,7 +74,7 @@ function deploy(image, options = '') {
     image: ${image}
     volumes: ["./schema.sql:/docker-entrypoint-initdb.d/schema.sql:ro"]
     environment: { POSTGRES_USER: shop, POSTGRES_PASSWORD: secret }`;
-  const files = { 'compose.yaml': compose, 'schema.sql': schema, 'app/page': page, 'app/server': server };
+  const files = { 'compose.yaml': compose, 'schema.sql': schema, 'app/page': page, 'app/server': program };
   writeFiles(join(home.home, 'shop'), files);
 
   return outputOf(home, `deploy ./shop ${options}`);
@@ -99,7 +103,7 @@ beforeAll(async () => {
   mkdirSync(smallDisk, { recursive: true });
   execFileSync('mount', ['-t', 'tmpfs', '-o', `${wholeSize},mode=700`, 'tmpfs', smallDisk]);
 
-  await startWithImages(bed, {
+  registry = await startWithImages(bed, {
     shop: 'pgvector:15',
     'pgvector:15': 'pgvector:15',
     'pgvector:18': 'pgvector:18',
@@ -164,6 +168,25 @@ test('too little room is refused while the old version serves', async () => {
   });
 });
 
+test('a release that fails only in production takes the upgrade back', async () => {
+  const outside = await OutsideServer.start(bed);
+  const failure = `exit system('psql -c "drop table drafts"') + 1 if IO::Socket::INET->new(PeerAddr => '${outside.host}:${outside.mailPort}', Timeout => 3);`;
+
+  await whileOrdering(70_000, async () => {
+    const output = await deploy(
+      'pgvector:18',
+      '--upgrade-postgres',
+      server.replace('my $port', () => `${failure}\nmy $port`),
+    );
+
+    expect(output).toMatch(/^Failed.*The rehearsal has passed.*v2 was taken back.*The data is back/s);
+  });
+
+  expect(await sql("select text, current_setting('server_version') from drafts")).toMatch(/^kept\|15/);
+  await untilCopiesFollow(home, operationMsMax);
+  await home.selfman('backups now', operationMsMax);
+});
+
 let beforeUpgrade: string;
 
 test('PG-20: 15 becomes 18 while a client writes, also if the peer that copies it dies', async () => {
@@ -189,9 +212,9 @@ test('PG-20: 15 becomes 18 while a client writes, also if the peer that copies i
     await upgrade;
 
     expect(await outputOf(home, `operations follow ${(await upgradeAt(home)).id}`)).toMatch(
-      /db runs PostgreSQL 18.*the new version has its first backup, and its other copies follow/s,
+      /db runs PostgreSQL 18.*The new version has its first backup, and its other copies follow/s,
     );
-    await eventually(async () => expect((await reportOf(home, 'shop')).release).toBe(2));
+    await eventually(async () => expect((await reportOf(home, 'shop')).release).toBeGreaterThan(1));
   });
 
   await victim.powerOn();
@@ -220,6 +243,13 @@ test('a time before the upgrade can be restored, and that can be undone', async 
   await outputOf(home, /To undo this restore: selfman (.*)/.exec(output)[1]);
   expect(await sql('show server_version')).toMatch(/^18/);
   expect(await numbers()).toEqual(later);
+});
+
+test('an update to an image without the extension is rejected', async () => {
+  await registry.pushWith(await testImage('pgvector:none'), 'pgvector:18', {});
+  expect(await outputOf(home, 'updates apply shop.db')).toMatch(/^Failed.*db no longer has the extension vector/s);
+
+  await registry.push(await testImage('pgvector:18'), 'pgvector:18');
 });
 
 test('a rollback leaves the database at 18, says so, and can be rehearsed', async () => {

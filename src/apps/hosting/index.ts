@@ -254,7 +254,7 @@ export {
   withObstacle,
   withoutBeginning,
 } from './points/guard.ts';
-export { needsGuard, replacesData, stoppedAtStart, withClients, withNewerImages } from './points/guardSteps.ts';
+export { needsGuard, stoppedAtStart, withClients, withNewerImages, withStartAfterPoint } from './points/guardSteps.ts';
 export {
   type Hold,
   type HoldState,

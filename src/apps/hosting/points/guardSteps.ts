@@ -1,5 +1,6 @@
 /** The manager's steps through the stages of a guard. The workflows take the others. */
 import { type App, isActiveIn, isSameIn, isUnprepared, type Release, releaseOf, wantedOf } from '../app.ts';
+import { noPlacements } from '../instance.ts';
 import { hasEnded } from '../jobs/jobStatus.ts';
 import { type AppSnapshot, isOnceIn, runsOnce } from '../placement.ts';
 import { dataKindOf, isDatabaseImage, kindOf, runsCode, type StoredService } from '../service/index.ts';
@@ -88,6 +89,26 @@ export function beginStopping(snapshot: AppSnapshot): App | undefined {
   const isMigrationDue = app.rollout!.guard!.stage === 'new' && isUnprepared(app.rollout!);
   const phase = isMigrationDue ? 'preparing' : 'replacing';
   return { ...stopping, rollout: { ...stopping.rollout!, phase, sinceMs: wallMs } };
+}
+
+/**
+ * Begins the rollout of an application that has been at rest since a point of all its data. Its clients wait until the
+ * new release is ready, and a failure until then restores that point.
+ */
+export function withStartAfterPoint(app: App, point: number): App {
+  const rollout = app.rollout!;
+  const [live, next] = [app.live, rollout.to].map((number) => releaseOf(app, number)) as [Release, Release];
+  const replaced = [...live.services, ...next.services].filter(runsCode).map(({ name }) => name);
+  const atRest = { app, placed: noPlacements, hosts: [] };
+  const { workers = [], obstacle } = writersOf(atRest, { live, next, replaced, isExclusive: true });
+
+  const removed = replaced.filter((service) => !next.services.some(({ name }) => name === service));
+  const guard = { stage: 'started', point, lastPoint: point, workers: [...workers, ...removed] } as const;
+  const phase = isUnprepared(rollout) ? 'preparing' : 'replacing';
+  const begun: App = { ...app, rollout: { ...rollout, phase, guard } };
+  const started = withGuard(begun, { stopped: stoppedAtStart(begun) });
+
+  return obstacle === undefined ? started : withObstacle(started, obstacle);
 }
 
 /** Returns the services that stay stopped after the last point. A release command gets the help of unchanged ones. */

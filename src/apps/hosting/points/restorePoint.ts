@@ -41,6 +41,8 @@ export interface RestorePoint extends PointData {
   readonly otherReleases?: readonly number[] | undefined;
   /** The release whose rollout has taken it. */
   readonly nextRelease?: number | undefined;
+  /** It has the former major version of a database. Later releases do not push it out. */
+  readonly isBeforeUpgrade?: true;
   /** The hourly sweeps since it was taken, and those that have found a part missing. */
   readonly sweeps: number;
   readonly lostSweeps?: number;
@@ -72,11 +74,11 @@ export function isOnlyCopyPoint({ cause }: Pick<RestorePoint, 'cause'>): boolean
   return cause === 'restore' || cause === 'failure';
 }
 
-export function quotaOf(point: Pick<RestorePoint, 'cause'>): keyof typeof pointsMax {
+export function quotaOf(point: Pick<RestorePoint, 'cause' | 'isBeforeUpgrade'>): keyof typeof pointsMax {
   if (point.cause === 'request') return 'requested';
   if (point.cause === 'copy') return 'forCopies';
 
-  return isOnlyCopyPoint(point) ? 'onlyCopy' : 'automatic';
+  return isOnlyCopyPoint(point) || point.isBeforeUpgrade ? 'onlyCopy' : 'automatic';
 }
 
 /** Returns the points whose releases the application has, also while it is removed. */

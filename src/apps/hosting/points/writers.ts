@@ -15,6 +15,8 @@ import {
   type StoredService,
 } from '../service/index.ts';
 
+type Situation = Pick<AppSnapshot, 'app' | 'placed' | 'hosts'>;
+
 interface Change {
   readonly live: Release;
   readonly next: Release;
@@ -33,7 +35,7 @@ export interface Writers {
 /** `server`: it acts only for others. `worker`: it acts by itself, and nothing needs it. */
 type Role = 'server' | 'worker' | { readonly obstacle: string };
 
-export function writersOf(snapshot: AppSnapshot, change: Change): Writers {
+export function writersOf(snapshot: Situation, change: Change): Writers {
   const run = snapshot.placed.runs.find((one) => !hasEnded(one));
   if (run !== undefined) return { obstacle: `the job ${run.id} was running` };
 
@@ -46,7 +48,7 @@ export function writersOf(snapshot: AppSnapshot, change: Change): Writers {
   return obstacle ?? { workers: [...new Set(roles.filter(({ role }) => role === 'worker').map(({ name }) => name))] };
 }
 
-function roleOf(snapshot: AppSnapshot, change: Change, release: Release, service: StoredService): Role {
+function roleOf(snapshot: Situation, change: Change, release: Release, service: StoredService): Role {
   const { app } = snapshot;
   const { name, container } = service;
   const isReplaced = change.replaced.includes(name);
@@ -63,7 +65,7 @@ function roleOf(snapshot: AppSnapshot, change: Change, release: Release, service
 }
 
 /** A Compose file need not say who uses a container, so the ports of its old instance decide. */
-function roleOfContainer({ app, hosts }: AppSnapshot, { next }: Change, { name, keeper }: StoredService): Role {
+function roleOfContainer({ app, hosts }: Situation, { next }: Change, { name, keeper }: StoredService): Role {
   const old = hosts
     .flatMap(({ instances }) => instances)
     .find((one) => one.app === app.name && one.service === name && isHealthy(one));

@@ -60,7 +60,7 @@ async function decide(
     return success(services);
   }
 
-  const { trialFailure, overridden = [], ...image } = made.value;
+  const { trialFailure, overridden = [], extensions: _extensions, ...image } = made.value;
   if (trialFailure?.cause === 'other') return failure(`${name} does not start: ${trialFailure.reason}`);
   if (trialFailure !== undefined) {
     await say(`${name} stays a container, because ${trialFailure.reason}`);

@@ -23,7 +23,8 @@ import { dataOf, isAmong, presentReleaseOf } from './coverage.ts';
 import type { TakenPoint } from './pointTaker.ts';
 
 /** The origin of a point. `release`: the number of the one that fits its data; missing: the present one. */
-export interface PointOrigin extends Pick<RestorePoint, 'cause' | 'title' | 'by' | 'nextRelease' | 'ahead'> {
+export interface PointOrigin
+  extends Pick<RestorePoint, 'cause' | 'title' | 'by' | 'nextRelease' | 'ahead' | 'isBeforeUpgrade'> {
   readonly release?: number | undefined;
 }
 

@@ -7,10 +7,9 @@ import {
   type ReleaseContent,
   type Rollout,
   releaseValuePrefix,
-  replacesData,
   restoreStop,
-  withGuard,
   withoutStop,
+  withStartAfterPoint,
 } from '../../../apps/hosting/index.ts';
 import { unknownResult } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
@@ -31,7 +30,7 @@ import { rehearsalBreakMsMax } from './limits.ts';
 import { otherUpdateProblem, rehearsalSteps } from './rehearsal.ts';
 import type { RehearsalState } from './rehearsalWork.ts';
 import type { UpdateParts } from './updateParts.ts';
-import { UpgradedDatabase, type UpgradeTarget } from './upgradedDatabase.ts';
+import { type Protection, UpgradedDatabase, type UpgradeTarget } from './upgradedDatabase.ts';
 
 export interface DatabaseUpgradeInput {
   readonly app: string;
@@ -46,7 +45,7 @@ interface State extends RehearsalState {
   readonly rollout: Rollout;
   readonly taken: TakenPoint;
   readonly point: number;
-  readonly isProtected: boolean;
+  readonly protections: readonly Protection[];
   readonly isUnrehearsed: boolean;
 }
 
@@ -77,9 +76,7 @@ export function databaseUpgrade(parts: UpdateParts): Workflow<DatabaseUpgradeInp
     {
       text: 'waits for standbys and a backup',
       hasNoClaim: true,
-      run: async (context) => ({
-        isProtected: !(await forEach(context, (one) => one.whenProtected())).includes(false),
-      }),
+      run: async (context) => ({ protections: await forEach(context, (one) => one.whenProtected()) }),
       commit: finish,
     },
   ];
@@ -169,7 +166,7 @@ async function storePoint(tx: RecordTransaction, { input, state, by, say }: Comm
   const nextRelease = state.rollout!.to;
 
   const origin = { cause: 'release', title: `before v${nextRelease} upgraded PostgreSQL`, nextRelease, by } as const;
-  const { number } = addPoint(tx, { ...present, app }, state.taken!, origin)!;
+  const { number } = addPoint(tx, { ...present, app }, state.taken!, { ...origin, isBeforeUpgrade: true })!;
 
   say(`Restore point ${pointNameOf(number)} has v${app.live} and the old data.`);
   for (const { service, from, to } of input.majors) say(`Copying ${service} from PostgreSQL ${from} to ${to}.`);
@@ -208,17 +205,16 @@ async function beginRollout(tx: RecordTransaction, { input, state, say }: Commit
     secrets: { ...app.secrets, ...Object.fromEntries(own) },
   };
 
-  // Only a release that gets volumes needs a point of its own.
-  tx.put(apps.at(app.name), replacesData(next) ? next : withGuard(next, { stage: 'over', point: state.point }));
+  tx.put(apps.at(app.name), withStartAfterPoint(next, state.point!));
   for (const { service, to } of input.majors)
     say(`${service} runs PostgreSQL ${to}, with the same roles, rows and sequences.`);
   say(`To undo that, with all later changes of its data: ${restoreCommandOf(app.name, { number: state.point! })}`);
 }
 
 async function finish(_: RecordTransaction, { state, say }: Commit): Promise<void> {
-  say(
-    state.isProtected
-      ? 'By now the new version has its first backup, and its other copies follow.'
-      : 'Warning: a standby or the first backup is still missing. selfman apps data shows why.',
-  );
+  const protections = state.protections!;
+
+  if (protections.includes('lacking'))
+    say('Warning: a standby or the first backup is still missing. selfman apps data shows why.');
+  else if (!protections.includes('gone')) say('The new version has its first backup, and its other copies follow.');
 }

@@ -93,15 +93,27 @@ async function fitted(
     const sealed = entryOf(secrets, secret);
     return sealed && seal.open(sealed);
   };
-  const trial = await tryServer(runner!, { app, container, pinned, secretOf }, signal);
-  if (!trial.ok) throw new Error(trial.error);
+  const trialOf = async (image: PinnedImage) => {
+    const trial = await tryServer(runner!, { app, container, pinned: image, secretOf }, signal);
+    if (!trial.ok) throw new Error(trial.error);
 
-  const { postgres, trialFailure } = trial.value;
+    return trial.value;
+  };
+
+  const { postgres, trialFailure, extensions } = await trialOf(pinned);
   if (trialFailure !== undefined) throw new ReleaseFault(`${name} does not start: ${trialFailure.reason}`);
   if (postgres!.major !== former.postgres!.major)
     throw new ReleaseFault(
       `the image of ${name} has PostgreSQL ${postgres!.major}, which needs deploy --upgrade-postgres`,
     );
+
+  // No page may show that a table has become unreadable.
+  const known = await trialOf(former);
+  if (known.trialFailure !== undefined)
+    throw new Error(`the live image of ${name} fails too: ${known.trialFailure.reason}`);
+
+  const lost = known.extensions?.filter((extension) => extensions?.includes(extension) === false) ?? [];
+  if (lost.length > 0) throw new ReleaseFault(`the image of ${name} no longer has the extension ${lost.join(', ')}`);
 
   return { ...pinned, postgres };
 }

@@ -20,6 +20,9 @@ export interface UpgradeTarget {
   readonly point: string;
 }
 
+/** `gone`: the application was removed, or the upgrade undone. */
+export type Protection = 'whole' | 'lacking' | 'gone';
+
 /** One database in an upgrade, while its application is stopped. Each method can be repeated. */
 export class UpgradedDatabase {
   readonly #parts: UpdateParts;
@@ -54,8 +57,8 @@ export class UpgradedDatabase {
     }
   }
 
-  /** Resolves with false after a long wait for all standbys and a backup, or if the application is gone. */
-  async whenProtected(): Promise<boolean> {
+  /** Waits for all standbys and a backup, but not for ever. */
+  async whenProtected(): Promise<Protection> {
     const { records, signal } = this.#context;
 
     for (
@@ -65,7 +68,7 @@ export class UpgradedDatabase {
     ) {
       const database = await whenAnswered(() => records.get(this.#record), this.#context);
       const app = await whenAnswered(() => records.get(systemRecords.apps.at(this.#context.input.app)), this.#context);
-      if (database?.kind !== 'database' || app === undefined) return false;
+      if (database?.kind !== 'database' || database.major !== this.#target.major || app === undefined) return 'gone';
 
       const { id, copies, primary, archiver, lineage } = database;
       const reports = await whenAnswered(() => records.list(systemRecords.dataStates), this.#context);
@@ -73,10 +76,10 @@ export class UpgradedDatabase {
 
       const standbys = copies.filter((peer) => peer !== primary && reports.has(peer)).map(stateOn);
       const doFollow = standbys.every((state) => state?.role === 'standby' && state.lineage === lineage);
-      if (doFollow && stateOn(archiver)?.hasBase) return true;
+      if (doFollow && stateOn(archiver)?.hasBase) return 'whole';
     }
 
-    return false;
+    return 'lacking';
   }
 
   get #upgrade(): StagedPart {

@@ -13,16 +13,19 @@ export interface ImageTrial {
   readonly postgres?: PostgresBuild | undefined;
   /** The settings of the command that a managed server does not take. */
   readonly overridden?: readonly string[];
+  /** Those that it has installed. Missing if there are too many for the kept output. */
+  readonly extensions?: readonly string[] | undefined;
   /** `image`: it may still work as a plain container. */
   readonly trialFailure?: { readonly cause: 'image' | 'other'; readonly reason: string };
 }
 
 const programs = ['pg_basebackup', 'pg_receivewal', 'pg_verifybackup', 'pg_checksums', 'pg_controldata', 'sed'];
 
-/** Prints the version of the server, and those of its C library and of ICU. musl has no order of its own. */
+/** Prints its extensions, and the versions of the server, its C library and ICU. musl has no order of its own. */
 const inspection = `
 for program in ${programs.join(' ')}; do command -v $program > /dev/null || { echo "it lacks $program" >&2; exit 1; }; done
 initdb --no-sync --auth=trust > /dev/null
+echo "select 'extensions:' || string_agg(name, ',') from pg_available_extensions" | postgres --single postgres
 postgres --version
 getconf GNU_LIBC_VERSION 2> /dev/null || true
 echo "select 'icu ' || max(collversion) from pg_collation where collname = 'und-x-icu'" | postgres --single postgres`;
@@ -77,12 +80,13 @@ async function tryIn(
 
   const major = Number(/\(PostgreSQL\) (\d+)/.exec(output)?.[1]);
   const collations = (output.match(/\b(glibc|icu) [\d.]{1,20}/g) ?? []).slice(0, 2).join(', ');
+  const extensions = /extensions:([^"]*)/.exec(output)?.[1]?.split(',');
   if (!(major >= postgresMajorMin)) return unfitImage(`it is older than version ${postgresMajorMin}`);
 
   // The entry point may write that file only with the variables of its service.
   const { config_file: _missing, ...own } = withoutReserved(settings);
   const problem = await startProblem(folders, image, own, signal);
-  if (problem === undefined) return { postgres: { major, collations }, overridden: overriddenIn(settings) };
+  if (problem === undefined) return { postgres: { major, collations }, extensions, overridden: overriddenIn(settings) };
 
   const isFaultOfImage = (await startProblem(folders, image, {}, signal)) !== undefined;
   return { trialFailure: { cause: isFaultOfImage ? 'image' : 'other', reason: problem } };
