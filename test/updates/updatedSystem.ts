@@ -8,11 +8,11 @@ import type { TestBed } from '../fixtures/testBed/testBed.ts';
 export const operationMsMax = 1_800_000;
 
 /** Sets a policy with backups, a window that is always open, and further lines. */
-export async function setPolicy({ first, folder }: TestBed, rest: string): Promise<void> {
+export async function setPolicy({ first, folder }: TestBed, rest: string): Promise<string> {
   const common = `backup: { repository: ${join(folder, 'repository')} }\nmaintenance: { window: "00:00-24:00" }\n`;
   writeFiles(first.home, { 'policy.yaml': common + rest });
 
-  await first.selfman('policy set policy.yaml');
+  return first.selfman('policy set policy.yaml');
 }
 
 /** Returns the output of a command, after the word `Failed` if it has. */

@@ -12,6 +12,7 @@ import {
 import {
   axes,
   effectiveSettings,
+  entriesOfList,
   type GivenSettings,
   jobsOf,
   type PolicyRecord,
@@ -101,10 +102,24 @@ export const policyOperations: readonly Operation[] = [
 
       const stored = await peer.policy.write(text.value, values.value, version);
       if (!stored.ok) return unavailable(stored.error);
-      return stored.value === 'conflict' ? reply(conflict, 409) : reply(textOfChange(stored.value));
+      if (stored.value === 'conflict') return reply(conflict, 409);
+
+      return reply([textOfChange(stored.value), ...(await exceptionWarnings(peer, values.value))].join('\n'));
     },
   }),
 ];
+
+/** The application that was meant would be updated like all others. */
+async function exceptionWarnings(
+  { apps }: PeerServices,
+  { updateExceptions }: GivenSettings,
+): Promise<readonly string[]> {
+  const named = new Set(entriesOfList(updateExceptions).map((entry) => entry.split('=')[0]!));
+  const all = named.size === 0 ? undefined : await apps.list();
+  const unknown = all?.ok ? [...named].filter((app) => !all.value.some(({ name }) => name === app)) : [];
+
+  return unknown.map((app) => `Warning: updates.except names ${app}, but there is no such application.`);
+}
 
 function masked(record: PolicyRecord): PolicyRecord {
   return { ...record, text: maskedDocument(record.text, record.values), values: maskedSettings(record.values) };
