@@ -145,5 +145,6 @@ test('PG-20: one option upgrades from 15 to 18, also an application that cannot 
   expect(await psql('shop', 'show server_version')).toMatch(/^18/);
   expect(await psql('shop', countOrders)).toBe('20000');
   expect(await psql('shop', distance)).toBe('111320');
+  expect(await psql('shop', 'select pg_stat_statements_reset() is not null')).toBe('t');
   expect(await psql('shop', 'drop extension amcheck')).toBe('DROP EXTENSION');
 });

@@ -41,6 +41,8 @@ export interface ProgramOptions {
   /** It can use `primaryLogin`, also in a scratch folder. */
   readonly reachesPrimary?: true;
   readonly hasErrorsOnStdout?: true;
+  /** Also gets its standard error. */
+  readonly onErrors?: (chunk: Uint8Array) => void;
 }
 
 /** Throws the reason if a program fails. The signal kills it. */
@@ -109,6 +111,7 @@ export abstract class PostgresHome {
     const printErrors = this.printTo(tail, options.hasErrorsOnStdout);
 
     const print: Print = (chunk, isError) => {
+      if (isError) options.onErrors?.(chunk);
       if (output === undefined || isError) return printErrors(chunk, isError);
       if (signal.aborted || output.write(chunk)) return;
 

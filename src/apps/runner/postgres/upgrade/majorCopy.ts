@@ -6,10 +6,11 @@ import type { DatabaseOrder } from '../../../hosting/index.ts';
 import { type StoreFolder, serverPollMs } from '../../data/index.ts';
 import { checkRoom } from '../chains/unpacking.ts';
 import { openHome } from '../openHome.ts';
-import type { DatabaseParts, PostgresHome } from '../postgresHome.ts';
+import type { DatabaseParts, PostgresHome, ProgramOptions } from '../postgresHome.ts';
 import { PostgresServer } from '../postgresServer.ts';
 import { maintenanceOf, type Settings, sessionOptions, superuser, textOfSettings } from '../settings.ts';
 import { contentsOf, differenceIn } from './clusterContents.ts';
+import { copyStaleGrants, restoreProblemIn } from './extensionGrants.ts';
 import { type Sessions, type SourceCluster, SourceError, sessionsAt, surveySource } from './sourceCluster.ts';
 
 export interface MajorCopyRequest {
@@ -29,8 +30,11 @@ const loadSettings = {
   max_worker_processes: 0,
   max_parallel_workers: 0,
   wal_keep_size: 0,
+  lc_messages: 'C',
   max_wal_size: '256MB',
 } as const;
+
+const restoreReportLengthMax = 1024 * 1024;
 
 /** A query for the source, and the statement that gives each of its rows to the copy. */
 type Omission = Readonly<Record<'read' | 'write', string>>;
@@ -156,7 +160,7 @@ class MajorCopy {
     const creations = [firstRole, superuser].map((role) => `CREATE ROLE "${role.replaceAll('"', '""')}";`);
     const lines = (await dumped).split('\n').filter((line) => !creations.includes(line));
     const words = ['psql', '--no-psqlrc', '--quiet', '--set=ON_ERROR_STOP=1'];
-    await this.#load(words, this.#maintenance, Readable.from([lines.join('\n')]), this.#signal);
+    await this.#load(words, this.#maintenance, { input: Readable.from([lines.join('\n')]) }, this.#signal);
   }
 
   async #copyDatabases({ databases }: SourceCluster, sessions: Sessions): Promise<void> {
@@ -169,26 +173,34 @@ class MajorCopy {
       const fail = (error: unknown): void => failed.abort(error);
       const pipe = new PassThrough();
 
-      const restore = [
-        'pg_restore',
-        '--create',
-        '--clean',
-        '--if-exists',
-        '--exit-on-error',
-        `--dbname=${helperDatabase}`,
-      ];
       await Promise.all([
         this.#dump(['pg_dump', '--format=custom', '--compress=0', '--create'], database, pipe, signal).then(
           () => pipe.end(),
           fail,
         ),
-        this.#load(restore, helperDatabase, pipe, signal).catch(fail),
+        this.#restore(pipe, signal).catch(fail),
       ]);
       signal.throwIfAborted();
     }
 
     await execute(`drop database ${helperDatabase}`);
     if (!databases.includes('postgres')) await execute('drop database if exists postgres');
+  }
+
+  /** It goes on after errors, because some are harmless. */
+  async #restore(input: Readable, signal: AbortSignal): Promise<void> {
+    const words = ['pg_restore', '--create', '--clean', '--if-exists', `--dbname=${helperDatabase}`];
+    let report = '';
+    const onErrors = (chunk: Uint8Array): void => {
+      if (report.length < restoreReportLengthMax) report += String(chunk);
+    };
+
+    await this.#load(words, helperDatabase, { input, onErrors }, signal).catch(() => {
+      signal.throwIfAborted();
+
+      const problem = restoreProblemIn(report);
+      if (problem !== undefined) throw new Error(problem);
+    });
   }
 
   /** A dump omits the owners of extensions, and the settings for all roles. No statement changes the former. */
@@ -199,6 +211,7 @@ class MajorCopy {
     };
 
     for (const database of databases) await copy(database, extensionOwners);
+    for (const database of databases) await copyStaleGrants(this.#ofSource, sessions, database);
     await copy(this.#maintenance, commonSettings);
   }
 
@@ -224,10 +237,15 @@ class MajorCopy {
     });
   }
 
-  #load(words: readonly string[], database: string, input: Readable, signal: AbortSignal): Promise<void> {
-    const login = { PGHOST: this.#home.socketFolder, PGUSER: superuser, PGDATABASE: database };
+  #load(
+    words: readonly string[],
+    database: string,
+    streams: Pick<ProgramOptions, 'input' | 'onErrors'>,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const login = { PGHOST: this.#home.socketFolder, PGUSER: superuser, PGDATABASE: database, LC_MESSAGES: 'C' };
 
-    return this.#home.run(words, { env: { ...login, PGOPTIONS: sessionOptions('local') }, input }, signal);
+    return this.#home.run(words, { env: { ...login, PGOPTIONS: sessionOptions('local') }, ...streams }, signal);
   }
 
   /** Starts the copy, and shuts it down cleanly after `use`. */
