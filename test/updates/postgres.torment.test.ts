@@ -113,10 +113,9 @@ beforeAll(async () => {
   await deploy('pgvector:15');
 
   const rows = `select (select string_agg(md5(i::text || j), '') from generate_series(1, 32) j), array[i, 1, 2]::vector`;
-  for (let from = 1; from <= documents; from += 100_000)
-    await sql(
-      `insert into documents (body, place) ${rows} from generate_series(${from}, ${Math.min(documents, from + 99_999)}) i`,
-    );
+  const insert = `insert into documents (body, place) ${rows} from generate_series(1, ${documents}) i`;
+  await sql('select 1');
+  await home.selfman(`run shop.web -- psql -d shop -c "${insert}" < /dev/null`, operationMsMax);
 
   await untilCopiesFollow(home, operationMsMax);
   await home.selfman('backups now', operationMsMax);
@@ -170,7 +169,7 @@ test('too little room is refused while the old version serves', async () => {
 
 test('a release that fails only in production takes the upgrade back', async () => {
   const outside = await OutsideServer.start(bed);
-  const failure = `exit system('psql -c "drop table drafts"') + 1 if IO::Socket::INET->new(PeerAddr => '${outside.host}:${outside.mailPort}', Timeout => 3);`;
+  const failure = `exit system('psql -c "drop table documents"') + 1 if IO::Socket::INET->new(PeerAddr => '${outside.host}:${outside.mailPort}', Timeout => 3);`;
 
   await whileOrdering(70_000, async () => {
     const output = await deploy(
@@ -182,7 +181,11 @@ test('a release that fails only in production takes the upgrade back', async () 
     expect(output).toMatch(/^Failed.*The rehearsal has passed.*v2 was taken back.*The data is back/s);
   });
 
-  expect(await sql("select text, current_setting('server_version') from drafts")).toMatch(/^kept\|15/);
+  expect(await sql('show server_version')).toMatch(/^15/);
+  expect(await sql('select count(*) from documents')).toBe(String(documents));
+
+  // A restore empties unlogged tables.
+  await sql("insert into drafts values ('kept')");
   await untilCopiesFollow(home, operationMsMax);
   await home.selfman('backups now', operationMsMax);
 });
