@@ -118,7 +118,9 @@ beforeAll(async () => {
   await home.selfman(`run shop.web -- psql -d shop -c "${insert}" < /dev/null`, operationMsMax);
 
   await untilCopiesFollow(home, operationMsMax);
-  await home.selfman('backups now', operationMsMax);
+
+  // The backup may have fallen behind that load, and then begins again.
+  await eventually(() => home.selfman('backups now', operationMsMax), operationMsMax);
   console.log(await sql("select pg_size_pretty(pg_database_size('shop'))"));
 }, 3 * testMsMax);
 
