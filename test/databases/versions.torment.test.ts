@@ -133,7 +133,7 @@ test('PG-20: one option upgrades from 15 to 18, also an application that cannot 
     writeFileSync(join(apps.folder, 'shop/selfman.yaml'), text);
     return apps.selfman(['deploy', join(apps.folder, 'shop'), '--upgrade-postgres', ...words]);
   };
-  await apps.sql('create table system_user as select 1 as one');
+  await apps.sql('create unlogged table system_user as select 1 as one');
 
   expect(await upgrade(file, '--rehearse')).toMatch(/from PostgreSQL 15 to 18.*The rehearsal has passed/s);
   expect(await psql('shop', 'show server_version')).toMatch(/^15/);
@@ -144,6 +144,7 @@ test('PG-20: one option upgrades from 15 to 18, also an application that cannot 
 
   expect(await psql('shop', 'show server_version')).toMatch(/^18/);
   expect(await psql('shop', countOrders)).toBe('20000');
+  expect(await psql('shop', 'select one from "system_user"')).toBe('1');
   expect(await psql('shop', distance)).toBe('111320');
   expect(await psql('shop', 'select pg_stat_statements_reset() is not null')).toBe('t');
   expect(await psql('shop', 'drop extension amcheck')).toBe('DROP EXTENSION');

@@ -32,7 +32,6 @@ const schema = `create extension vector;
 create role reader login password 'of the reader';
 create table orders (id bigserial primary key, number int);
 grant select on orders to reader;
-create unlogged table drafts as select 'kept' as text;
 create table documents (id serial primary key, body text, place vector(3));
 create index on documents using hnsw (place vector_l2_ops) where id <= 1000;
 select lo_from_bytea(77, 'large');
@@ -185,9 +184,6 @@ test('a release that fails only in production takes the upgrade back', async () 
 
   expect(await sql('show server_version')).toMatch(/^15/);
   expect(await sql('select count(*) from documents')).toBe(String(documents));
-
-  // A restore empties unlogged tables.
-  await sql("insert into drafts values ('kept')");
   await untilCopiesFollow(home, operationMsMax);
   await home.selfman('backups now', operationMsMax);
 });
@@ -226,9 +222,7 @@ test('PG-20: 15 becomes 18 while a client writes, also if the peer that copies i
   expect(await sql('show server_version')).toMatch(/^18/);
   expect(await sql('select count(*) from documents')).toBe(String(documents));
   expect(await sql("select id from documents where id <= 1000 order by place <-> '[7,1,2]' limit 1")).toBe('7');
-  expect(await sql("select text, encode(lo_get(77), 'escape'), current_setting('work_mem') from drafts")).toBe(
-    'kept|large|9MB',
-  );
+  expect(await sql("select encode(lo_get(77), 'escape'), current_setting('work_mem')")).toBe('large|9MB');
   expect(await sql('show lock_timeout')).toBe('77s');
   expect(await sql("select count(*) from pg_database where datname like 'other_s db=1'")).toBe('1');
   expect(await sql('select count(*) > 0 from orders', "PGUSER=reader PGPASSWORD='of the reader'")).toBe('t');
