@@ -15,7 +15,6 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     run: 'run a command beside an application',
     exec: 'open a shell in a running instance',
     proxy: 'reach a database or a port from this machine',
-    scale: 'set the number of instances',
     backups: 'list, make or restore off-site backups of all data',
     why: 'explain an application, a peer or a cell',
     console: 'serve the web console on this machine',
@@ -35,6 +34,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   'Applications:': {
     open: 'open an application in the browser',
+    scale: 'set the number of instances',
     files: 'copy files into and out of a kept folder',
     domains: 'show or change which application has a domain',
     certificate: 'manage TLS for domains',
