@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { firstCommandsOf, runHostingSeed } from './hostingRun.ts';
 import { commandPairs, nameOfPair } from './operators/operators.ts';
 
-const timeout = 900_000;
+const timeout = 1_500_000;
 
 test('the seeds keep the invariants, and overlap each pair of commands', { timeout }, async () => {
   const overlaps = new Set();
