@@ -35,6 +35,10 @@ test.each([
   expect((await runHostingSeed(seed, { commands })).violations).toEqual([]);
 });
 
+test('the seed 898305004, in which an operator abandons an undo, keeps the invariants', { timeout }, async () => {
+  expect((await runHostingSeed(898_305_004)).violations).toEqual([]);
+});
+
 test.each([
   ['a seed', { commands: commandPairs.flat() }],
   ['a seed with a volume', { hasVolume: true }],

@@ -118,7 +118,9 @@ export class PointChecks {
     const { failed } = inputOfRestore(record);
     const { kind, task } = write.author;
 
-    if (failed !== undefined && (kind !== 'instance' || task!.release !== failed))
+    // An operator who abandons a restore leaves its data incomplete.
+    const isAutomatic = failed !== undefined && this.#world.endedWorkflow(record.id)?.state !== 'failed';
+    if (isAutomatic && (kind !== 'instance' || task!.release !== failed))
       log.violate(`POINT-2: an automatic undo has discarded a write of another ${kind}`);
 
     // The restore has warned of a part that its undo lacks.
