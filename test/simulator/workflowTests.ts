@@ -3,7 +3,7 @@ import { Workflows } from '../../src/peer/process/workflows/index.ts';
 import { runWorkflow } from '../../src/simulator/hosting/workflowFaults/workflowRun.ts';
 import { writeFaults } from '../../src/simulator/hosting/workflowFaults/writeFaults.ts';
 
-/** These have so many writes that their runs take minutes, and belong to the long tests. */
+/** The kinds that belong to the long tests, because their runs take minutes. */
 export const longKinds: readonly string[] = ['rehearsal', 'database-upgrade'];
 
 export const timeout = 600_000;

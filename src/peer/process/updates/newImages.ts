@@ -107,7 +107,7 @@ async function fitted(
       `the image of ${name} has PostgreSQL ${postgres!.major}, which needs deploy --upgrade-postgres`,
     );
 
-  // No page may show that a table has become unreadable.
+  // A lost extension makes its tables unreadable, even if all pages still work.
   const known = await trialOf(former);
   if (known.trialFailure !== undefined)
     throw new Error(`the live image of ${name} fails too: ${known.trialFailure.reason}`);

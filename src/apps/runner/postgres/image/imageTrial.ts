@@ -13,7 +13,7 @@ export interface ImageTrial {
   readonly postgres?: PostgresBuild | undefined;
   /** The settings of the command that a managed server does not take. */
   readonly overridden?: readonly string[];
-  /** Those that it has installed. Missing if there are too many for the kept output. */
+  /** The installed extensions. Missing if their list exceeds the kept output. */
   readonly extensions?: readonly string[] | undefined;
   /** `image`: it may still work as a plain container. */
   readonly trialFailure?: { readonly cause: 'image' | 'other'; readonly reason: string };
