@@ -186,6 +186,9 @@ export interface Commit {
   readonly hash: string;
   /** The folder had changes that were not committed. */
   readonly hasChanges?: true | undefined;
+  /** The name of its author, and the first line of its message. Missing from older clients. */
+  readonly author?: string | undefined;
+  readonly subject?: string | undefined;
 }
 
 /** A domain that `deploy --domain` has given to a service. `port`: in its container; missing: as without the option. */

@@ -126,6 +126,16 @@ export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.
 export { problemsIn, type SelfTestKind, type SelfTestProblem, type SelfTestResult, selfTestKinds } from './selfTest.ts';
 export { size } from './size.ts';
 export type {
+  CommitDeployment,
+  FilesRequest,
+  PlanOptions,
+  PlanReport,
+  PullRequestReport,
+  SourceAccess,
+  SourceReport,
+  SourceRequest,
+} from './sources.ts';
+export type {
   BackupReport,
   CellReport,
   CopyReport,

@@ -6,6 +6,8 @@ export type Severity = 'good' | 'warn' | 'bad';
 export interface Finding {
   readonly severity: Severity;
   readonly text: string;
+  /** The problems that it causes, and that end with it. */
+  readonly consequences?: readonly Finding[] | undefined;
 }
 
 /** The response to `/overview`. Its size does not depend on the number of cells. */
