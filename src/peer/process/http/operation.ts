@@ -75,6 +75,12 @@ export interface Operation<Input = unknown> {
    * shows a token nothing of other applications.
    */
   readonly forTokens?: 'app' | 'filtered';
+  /**
+   * Completes "User ann asked to" in the audit trail. Each audited operation has one, such as
+   * `restart [the service {service} of ]{name}`. `{x}` is a path or query parameter, which must hold no key or secret. A
+   * part in brackets is left out if its parameter is missing. A flag has no text.
+   */
+  readonly action?: string;
   /** The query parameters that the audit trail shows. They must hold no keys or secrets. */
   readonly auditedInput?: readonly string[];
   /** In a system without passwords the request must have the deploy key. */

@@ -49,6 +49,7 @@ export const appDataOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /app-data/:name/:service/lead',
+    action: 'make {peer} the primary of {name}.{service}[, even if commits are lost{lose-commits}]',
     input: { peer: required('PEER'), 'lose-commits': flag },
     summary: 'Begins to make a peer the primary',
     run: async ({ data }, input, context) =>
@@ -57,6 +58,7 @@ export const appDataOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /app-data/:name/:service/restore',
+    action: 'restore the database {name}.{service}[ from {from}][ to {at}]',
     forTokens: 'app',
     input: {
       at: required('TIME'),
@@ -93,6 +95,7 @@ export const appDataOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /app-data/:name/:service/convert',
+    action: 'convert the folder of {name}.{service} to a replicated volume',
     summary: 'Begins to convert a copied folder to a replicated volume',
     run({ data, longOperations }, _, context) {
       const by = requesterOf(context);
@@ -106,6 +109,7 @@ export const appDataOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /app-data/:name/:service/convert-database',
+    action: 'convert {name}.{service} to a managed database',
     isForwardable: true,
     summary:
       'Converts a container of PostgreSQL to a managed database. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
@@ -120,6 +124,7 @@ export const appDataOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'DELETE /app-data/:name/:service',
+    action: 'delete the data of {name}.{service}',
     forTokens: 'app',
     summary: 'Deletes a database, a folder or a Redis store that no application has, on all peers',
     run: ({ data }, _, context) => deleteData(data, nameOf(context)),

@@ -102,6 +102,8 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'PUT /apps/:name',
+    action:
+      'deploy {name}[ as a preview for {expires} seconds][ with the data of {data-from}][, as a rehearsal only{rehearse}]',
     input: {
       'leave-data': flag,
       expires: lifeSeconds,
@@ -161,6 +163,7 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'DELETE /apps/:name',
+    action: 'remove {name}[ for good{forget}]',
     input: { forget: flag },
     summary: 'Removes an application. With `forget` it cannot be brought back. A preview loses its data too',
     run: ({ apps }, { forget }, context) => replyTo(apps.remove(nameOf(context), requesterOf(context), forget)),
@@ -179,6 +182,7 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/restore',
+    action: 'bring the removed application {name} back',
     summary: 'Brings a removed application back, with its releases, secrets and domains',
     run: ({ apps }, _, context) =>
       waitingResponse(context, () => apps.removal.restore(nameOf(context), requesterOf(context), isAdmin(context))),
@@ -186,12 +190,14 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /apps/:name/start',
+    action: 'start {name}',
     summary: 'Starts its instances',
     run: ({ apps }, _, context) => waitingResponse(context, () => apps.lifecycle.start(nameOf(context))),
   }),
   operation({
     ...change,
     route: 'POST /apps/:name/stop',
+    action: 'stop {name}',
     summary: 'Stops its instances, and ends its jobs and its release command',
     run: ({ apps }, _, context) => replyTo(apps.lifecycle.stop(nameOf(context), requesterOf(context))),
   }),
@@ -199,6 +205,7 @@ export const appOperations: readonly Operation[] = [
     operation({
       ...change,
       route: `POST /apps/:name/${action}`,
+      action: `${action} the service {service} of {name}`,
       input: { service: required('NAME') },
       auditedInput: ['service'],
       summary: action === 'pause' ? 'Stops the instances of one service, also in later releases' : 'Ends that pause',
@@ -208,6 +215,7 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /apps/:name/run-job',
+    action: 'run the job {job} of {name}',
     input: { job: required('NAME') },
     auditedInput: ['job'],
     summary: 'Runs a job now. JSON: `operation` has the id of the run',
@@ -216,6 +224,7 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /apps/:name/restart',
+    action: 'restart [the service {service} of ]{name}',
     input: { service: optional('NAME') },
     summary: 'Restarts its instances, or those of one service. A peer below feature level 12 ignores `service`',
     run: ({ apps }, { service }, context) => replyTo(apps.restart(nameOf(context), service)),
@@ -223,6 +232,7 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/rollback',
+    action: 'roll {name} back[ to v{to}]',
     input: { to: optional('NUMBER') },
     summary:
       'Returns to the release that served before, or to the one with this number. It ends the runs of other releases',
@@ -234,6 +244,7 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /apps/:name/scale',
+    action: 'scale the service {service} of {name} to {instances}',
     input: { service: textOrEmpty('NAME'), instances: textOrEmpty('RANGE') },
     summary: 'Sets the number of instances of a service',
     run({ apps }, { service, instances }, context) {
@@ -245,6 +256,7 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/secrets',
+    action: 'change secrets of {name}',
     bodyBytesMax: secretsBytesMax,
     summary: 'Sets secrets from JSON with names and values. null removes one',
     run: ({ apps }, _, context) => setSecrets(apps, context),
@@ -252,6 +264,7 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/revert-secret',
+    action: 'revert the secret {secret} of {name}',
     input: { secret: required('NAME') },
     auditedInput: ['secret'],
     summary: 'Gives the next release the value that a secret has in the live one. It makes no release',
@@ -261,6 +274,7 @@ export const appOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/generated',
+    action: 'see the generated secrets of {name}',
     summary: 'JSON: the values of its generated secrets by their names. It changes nothing, and is in the audit trail',
     run: async ({ apps }, _, context) =>
       jsonOr('Cannot read the values', await apps.generated.reveal(nameOf(context)), 400),

@@ -82,12 +82,14 @@ export const backupOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /backups',
+    action: 'back up all data',
     role: 'operate',
     summary: 'Begins a backup of all data to the repository. JSON: its time in milliseconds since 1970',
     run: async ({ repository }) => jsonOr('Cannot begin a backup', await repository.repository.beginRound(), 409),
   }),
   operation({
     route: 'POST /backups/key',
+    action: 'see the password of the backup repository',
     role: 'admin',
     needsDeployKey: true,
     input: { save: flag },
@@ -97,6 +99,7 @@ export const backupOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /backups/store',
+    action: 'restore the store {store}[ to {at}][ as {as}]',
     role: 'admin',
     needsDeployKey: true,
     keys: 'all',
@@ -121,6 +124,7 @@ export const backupOperations: readonly Operation[] = [
   operation({
     ...recovering,
     route: 'POST /backups/recovery',
+    action: 'recover a whole system from its backups',
     summary:
       '[Recovers a whole system](../operate/total-loss.md) on a new one. The body is JSON with the `address` and `password` of the repository, the id of the system that has printed them as `printedBy`, `isTakeover`, `allowsMissing`, and optionally `system`, `atMs` and `bucketAt`. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
     async run({ root, longOperations }, _, context) {
@@ -140,6 +144,7 @@ export const backupOperations: readonly Operation[] = [
   operation({
     ...recovering,
     route: 'PUT /backups/recovery',
+    action: 'begin a recovery of a whole system[, as a check only{check}]',
     input: { check: flag, restored: flag },
     summary:
       'For commands of version 0.6.0 and earlier: begins a recovery whose steps the client takes. The body is JSON with its `id`, and the `address` and `password` of the repository. With `isRehearsal`, restored databases lose their subscriptions and jobs until the system writes backups. `check` changes nothing, and `restored` says that all data is there. JSON: how far it was before (type `RecoveryPhase`)',
@@ -155,6 +160,7 @@ export const backupOperations: readonly Operation[] = [
   operation({
     ...recovering,
     route: 'PUT /backups/recovery/stream',
+    action: 'restore a video stream',
     bodyBytesMax: publishBytesMax,
     input: { snapshot: textOrEmpty('ID') },
     summary:
@@ -173,6 +179,7 @@ export const backupOperations: readonly Operation[] = [
   operation({
     ...recovering,
     route: 'DELETE /backups/recovery',
+    action: 'end the recovery',
     summary: 'Ends the recovery, so that it cannot overwrite this system again',
     run: async ({ repository }) => jsonOr('Cannot end the recovery', await repository.recovery.end()),
   }),

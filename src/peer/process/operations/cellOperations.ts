@@ -21,6 +21,7 @@ import { replicationFactorsIn, setDegree } from './replicationFactors.ts';
 export const cellOperations: readonly Operation[] = [
   operation({
     route: 'POST /split',
+    action: 'split a cell',
     role: 'operate',
     keys: 'key',
     input: { key: keyParameter('KEY', { mayBeEmpty: false }) },
@@ -32,6 +33,7 @@ export const cellOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /merge',
+    action: 'merge two cells',
     role: 'operate',
     keys: 'key',
     input: { key: keyParameter('KEY', { mayBeEmpty: false }) },
@@ -44,6 +46,7 @@ export const cellOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /move',
+    action: 'move a member of a cell from {from} to {to}',
     role: 'operate',
     keys: 'key',
     input: { key: keyParameter('KEY'), from: required('PEER'), to: required('PEER') },
@@ -56,6 +59,7 @@ export const cellOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /lead',
+    action: 'make {peer} the leader of a cell',
     role: 'operate',
     keys: 'key',
     input: { key: keyParameter('KEY'), peer: required('PEER') },
@@ -82,6 +86,7 @@ export const cellOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /replicas',
+    action: 'set the replication factor of a prefix to {n}',
     role: 'operate',
     keys: 'prefix',
     input: { prefix: keyParameter('PREFIX'), n: textOrEmpty('N') },
@@ -114,6 +119,7 @@ export const cellOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /recover',
+    action: 'recover the cell {cell}',
     role: 'admin',
     input: { cell: textOrEmpty('CELL'), loss: optional('SENTENCE') },
     summary:

@@ -27,6 +27,7 @@ export const certificateOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'PUT /certificates',
+    action: 'let the system order certificates',
     summary: 'Lets the system order them from an ACME authority. The body is JSON with `email` and `directory`',
     async run({ apps }, _, context) {
       const { email = '', directory = '' } = await textFieldsIn(context);
@@ -40,6 +41,7 @@ export const certificateOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'PUT /certificates/:domain',
+    action: 'store a certificate for {domain}',
     summary: 'Stores one. The body is JSON with `certificate` and `key`',
     async run({ apps }, _, context) {
       const { certificate = '', key = '' } = await textFieldsIn(context);
@@ -49,6 +51,7 @@ export const certificateOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'DELETE /certificates/:domain',
+    action: 'remove the certificate for {domain}',
     summary: 'Removes one',
     run: async ({ apps }, _, context) => replyTo(await apps.certificates.remove(domainOf(context))),
   }),

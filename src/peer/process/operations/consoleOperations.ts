@@ -85,6 +85,7 @@ export const consoleOperations: readonly Operation[] = [
   }),
   operation({
     route: 'GET /backup-file',
+    action: 'download a backup of the whole system',
     role: 'operate',
     keys: 'all',
     isAuditedRead: true,

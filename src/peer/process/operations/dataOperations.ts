@@ -49,6 +49,7 @@ export const dataOperations: readonly Operation[] = [
   }),
   operation({
     route: 'GET /backup',
+    action: 'download a backup of the cell {cell}',
     isForwardable: true,
     role: 'operate',
     keys: 'all',
@@ -77,6 +78,7 @@ export const dataOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /backup-changes',
+    action: 'download a part of the change log',
     role: 'operate',
     keys: 'all',
     keepsStatus: true,
@@ -93,6 +95,7 @@ export const dataOperations: readonly Operation[] = [
   }),
   operation({
     route: 'PUT /records',
+    action: 'restore records of the system[, as a check only{check}]',
     role: 'admin',
     input: { check: flag },
     bodyBytesMax: recordsBytesMax,

@@ -42,6 +42,7 @@ export const domainOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /domains/transfer',
+    action: 'transfer {address} to {to}',
     role: 'operate',
     keys: 'all',
     needsDeployKey: true,
@@ -64,6 +65,7 @@ export const domainOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/domains',
+    action: 'add the domain {domain} to [the service {service} of ]{name}',
     input: { domain: required('DOMAIN'), service: optional('NAME') },
     auditedInput: ['domain', 'service'],
     summary: 'Adds a domain by a new release. Without `service`, the one with the shortest path gets it',
@@ -85,6 +87,7 @@ export const domainOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'DELETE /apps/:name/domains',
+    action: 'remove the domain {domain} from {name}',
     input: { domain: required('DOMAIN') },
     auditedInput: ['domain'],
     summary: 'Removes a domain by a new release',

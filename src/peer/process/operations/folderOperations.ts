@@ -18,6 +18,7 @@ import {
 export const folderOperations: readonly Operation[] = [
   operation({
     route: 'POST /app-data/:name/:service/restore-folder',
+    action: 'restore the folder of {name}.{service}[ from {from}][ to {at}]',
     forTokens: 'app',
     role: 'operate',
     needsDeployKey: true,

@@ -23,6 +23,7 @@ export const healthOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /alerts/test',
+    action: 'send a test alert',
     role: 'operate',
     keys: 'all',
     keepsStatus: true,

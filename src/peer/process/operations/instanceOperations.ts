@@ -66,6 +66,7 @@ export const instanceOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/run',
+    action: 'run a command in [the service {service} of ]{name}',
     isForwardable: true,
     input: {
       command: textOrEmpty('COMMAND'),
@@ -91,6 +92,7 @@ export const instanceOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/exec',
+    action: 'run a program in the instance {instance} of {name}[ as {user}]',
     isForwardable: true,
     keepsStatus: true,
     input: {
@@ -142,6 +144,7 @@ export const instanceOperations: readonly Operation[] = [
     ...codeChange,
     ...toService,
     route: 'POST /apps/:name/proxy',
+    action: 'see the login of the service {service} of {name}',
     keepsStatus: true,
     summary: 'JSON: the protocol of a service, and the login of a database (type `TunnelReport`)',
     run: (peer, input, context) => withTunnel(peer, input, context, ({ report }) => Response.json(report)),
@@ -150,6 +153,7 @@ export const instanceOperations: readonly Operation[] = [
     ...codeChange,
     ...toService,
     route: 'POST /apps/:name/connect',
+    action: 'connect to [port {port} of ]the service {service} of {name}',
     auditKind: 'connection',
     keepsStatus: true,
     summary:

@@ -41,6 +41,7 @@ export const longOperationRoutes: readonly Operation[] = [
   }),
   operation({
     route: 'POST /operations/cancel',
+    action: 'cancel the operation {id}[, and abandon its data{abandon}]',
     role: 'operate',
     keys: 'all',
     needsDeployKey: true,

@@ -96,6 +96,7 @@ export const loopOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /apps/:name/components',
+    action: 'set attributes of components of {name}',
     role: 'operate',
     keys: 'all',
     input: { path: required('PATH'), value: required('VALUE', { mayBeEmpty: true }) },
@@ -128,6 +129,7 @@ export const loopOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /hold',
+    action: 'hold loops[: {loop}]',
     role: 'operate',
     input: { loop: optional('NAME') },
     summary:
@@ -136,6 +138,7 @@ export const loopOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /resume',
+    action: 'resume loops[: {loop}]',
     role: 'operate',
     input: { loop: optional('NAME') },
     summary: 'Lets them continue',
@@ -143,6 +146,7 @@ export const loopOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /readmit',
+    action: 'end the quarantine of the peer {peer}',
     role: 'operate',
     needsDeployKey: true,
     input: { peer: required('PEER') },

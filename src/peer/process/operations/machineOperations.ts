@@ -15,6 +15,7 @@ export const machineOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /machine/check',
+    action: 'run the self-test of the peer[ {at}]',
     role: 'operate',
     needsDeployKey: true,
     isForwardable: true,
@@ -35,6 +36,7 @@ export const machineOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /maintenance',
+    action: 'update all machines',
     // The checksums of a Node choose code that runs as root.
     role: 'admin',
     keys: 'all',
@@ -57,6 +59,7 @@ export const machineOperations: readonly Operation[] = [
   }),
   operation({
     route: 'DELETE /maintenance',
+    action: 'end the update of the machines',
     role: 'operate',
     keys: 'all',
     needsDeployKey: true,

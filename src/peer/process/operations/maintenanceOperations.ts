@@ -20,6 +20,7 @@ export const maintenanceOperations: readonly Operation[] = [
   operation({
     ...drainAccess,
     route: 'POST /drain',
+    action: 'drain the peer[ {at}]',
     summary:
       '[Drains](../operate/maintain.md#drain-a-peer) the peer: 200 when it can be switched off, 409 with the reason if not, 503 while it hands over: ask again',
     run: async (peer) => (await refusalOfDrain(peer)) ?? drain(peer),
@@ -34,6 +35,7 @@ export const maintenanceOperations: readonly Operation[] = [
   operation({
     ...drainAccess,
     route: 'POST /drain/undo',
+    action: 'end the drain of the peer[ {at}]',
     summary: 'Lets a drained peer accept work again',
     async run({ maintenance, machine, status }) {
       const upgrade = maintenance.currentUpgrade;
@@ -62,6 +64,7 @@ export const maintenanceOperations: readonly Operation[] = [
   operation({
     ...upgradeAccess,
     route: 'PUT /upgrade/:hash',
+    action: 'upgrade the system to the package {hash}',
     input: { fetch: flag, 'allow-downtime': flag, downgrade: flag },
     bodyBytesMax: packageBytesMax,
     summary: 'Begins an upgrade to the package in the body, whose SHA-256 is `HASH`',
@@ -102,6 +105,7 @@ export const maintenanceOperations: readonly Operation[] = [
   operation({
     ...upgradeAccess,
     route: 'DELETE /upgrade',
+    action: 'cancel the upgrade of the system',
     summary: 'Cancels the upgrade: all peers return to the old version',
     run: (peer, _, context) => cancel(peer, `${requesterOf(context)} has cancelled it`),
   }),

@@ -108,6 +108,7 @@ export const peerOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /components',
+    action: 'set attributes of components',
     role: 'admin',
     input: { path: required('PATH', { mayBeEmpty: true }), value: required('VALUE', { mayBeEmpty: true }) },
     summary: 'Sets attributes of components',
@@ -118,6 +119,7 @@ export const peerOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /leave',
+    action: 'let a peer leave the system',
     role: 'operate',
     summary:
       '200 when the peer has left the system for good, 503 while it hands over, 409 if no other peer can take over',

@@ -40,6 +40,7 @@ export const pointOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/points',
+    action: 'take a restore point of {name}',
     input: { note: optional('TEXT') },
     summary: 'Takes a restore point. The response has lines of JSON (type `DeployLine`)',
     run({ longOperations }, { note }, context) {
@@ -54,6 +55,7 @@ export const pointOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'DELETE /apps/:name/points/:point',
+    action: 'delete the restore point {point} of {name}',
     summary: 'Deletes a restore point',
     async run({ longOperations }, _, context) {
       const number = numberOfPoint(context.req.param('point')!);
@@ -64,6 +66,7 @@ export const pointOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/plan-restore',
+    action: 'see the plan for a restore of {name}',
     input: restoreInput,
     summary: 'JSON: what `restore-data` would do with the same input (type `RestorePlanReport`). It changes nothing',
     async run({ longOperations }, input, context) {
@@ -80,6 +83,8 @@ export const pointOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/restore-data',
+    action:
+      'restore {name} with its data[ to the point {point}][ to {at}][ to the end of the release {release}][ as {as}]',
     input: restoreInput,
     auditedInput: ['point', 'at', 'release', 'as'],
     summary:

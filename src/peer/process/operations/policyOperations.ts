@@ -61,6 +61,7 @@ export const policyOperations: readonly Operation[] = [
   }),
   operation({
     route: 'PUT /policy',
+    action: 'change the policy[, as a check only{check}][, as a test only{test}]',
     role: 'operate',
     keys: 'all',
     input: { check: flag, test: flag, version: wholeNumber },

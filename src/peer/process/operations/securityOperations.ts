@@ -17,6 +17,7 @@ import type { PeerSecurity } from '../security/index.ts';
 export const securityOperations: readonly Operation[] = [
   secured({
     route: 'POST /invitations',
+    action: 'invite a machine',
     summary: 'The line that adds one more machine to a system with TLS',
     async run({ services }) {
       const invited = await services.invitations.invite();
@@ -25,6 +26,7 @@ export const securityOperations: readonly Operation[] = [
   }),
   secured({
     route: 'POST /expel',
+    action: 'expel the peer {peer}',
     // The expelled machine may have sent the request.
     mayEndLogin: true,
     input: { peer: required('PEER') },
@@ -39,6 +41,7 @@ export const securityOperations: readonly Operation[] = [
   }),
   secured({
     route: 'POST /authority',
+    action: 'replace the key of the system',
     bodyBytesMax: authorityBytesMax,
     summary:
       '[Replaces the key](../operate/secure.md#replace-the-key) of the system by the one in the body, or by a new one',

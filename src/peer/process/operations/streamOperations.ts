@@ -72,6 +72,7 @@ export const streamOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'PUT /tv/:name',
+    action: 'publish the stream {name}',
     bodyBytesMax: publishBytesMax,
     summary:
       'Publishes a stream. The body is JSON (type `PublishRequest`). The response has lines of JSON (type `DeployLine`)',
@@ -97,6 +98,7 @@ export const streamOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'PUT /tv/:name/details',
+    action: 'change the title or captions of the stream {name}',
     bodyBytesMax: publishBytesMax,
     summary: 'Changes the title or the captions of a stream. The body is JSON (type `StreamDetails`)',
     async run({ streams }, _, context) {
@@ -121,12 +123,14 @@ export const streamOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'DELETE /tv/:name/links',
+    action: 'revoke all links to the stream {name}',
     summary: 'Revokes all links to a private stream',
     run: async ({ streams }, _, context) => replyTo(await streams.admin.revokeLinks(nameOf(context))),
   }),
   operation({
     ...change,
     route: 'POST /tv/:name/encoder',
+    action: 'see the passphrase of the live stream {name}',
     summary:
       'JSON: the SRT addresses of a [live event](../operate/video-events.md), with the passphrase (type `EncoderAccess`)',
     run: async ({ streams }, _, context) =>
@@ -135,6 +139,7 @@ export const streamOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /tv/:name/end',
+    action: 'end the live stream {name}',
     summary: 'Ends a live stream, and waits for its recording. The response has lines of JSON (type `DeployLine`)',
     run: ({ streams }, _, context) =>
       lines(context, async (say) => {
@@ -163,6 +168,7 @@ export const streamOperations: readonly Operation[] = [
     operation({
       ...change,
       route: `POST /tv/:name/${action}`,
+      action: `${action} the stream {name}`,
       summary: action === 'stop' ? 'Stops serving a stream. Its files stay' : 'Serves a stopped stream again',
       run: async ({ streams }, _, context) =>
         replyTo(await streams.admin.setStopped(nameOf(context), action === 'stop')),
@@ -171,6 +177,7 @@ export const streamOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'DELETE /tv/:name',
+    action: 'remove the stream {name}',
     summary: 'Removes a stream and its files',
     run: async ({ streams }, _, context) => replyTo(await streams.admin.remove(nameOf(context))),
   }),

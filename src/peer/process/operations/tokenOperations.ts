@@ -18,6 +18,7 @@ export const tokenOperations: readonly Operation[] = [
   }),
   secured({
     route: 'POST /tokens/:name',
+    action: 'create the token {name} for {apps}',
     input: { apps: appPatterns, seconds: limitParameter(secondsDefault, tokenSecondsMax) },
     auditedInput: ['apps'],
     summary: 'Creates a token for these applications, which expires after `seconds` or 90 days. JSON: type `NewToken`',
@@ -43,6 +44,7 @@ export const tokenOperations: readonly Operation[] = [
   }),
   secured({
     route: 'DELETE /tokens/:name',
+    action: 'revoke the token {name}',
     summary: 'Revokes a token, and ends its open requests',
     async run({ services }, _, { req }) {
       const name = req.param('name')!;

@@ -40,6 +40,7 @@ export const updateOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/check-updates',
+    action: 'look for updates of {name}',
     summary:
       'Asks the registries of an application for newer images now, also if the policy has turned updates off. The response has lines of JSON (type `DeployLine`)',
     run: ({ longOperations }, _, context) =>
@@ -51,6 +52,7 @@ export const updateOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/rehearse',
+    action: 'rehearse the update of [the service {service} of ]{name}',
     input: ofService,
     auditedInput: ['service'],
     summary:
@@ -63,6 +65,7 @@ export const updateOperations: readonly Operation[] = [
   operation({
     ...codeChange,
     route: 'POST /apps/:name/update',
+    action: 'update [the service {service} of ]{name}',
     input: { ...ofService, 'accept-unknown': flag },
     auditedInput: ['service', 'accept-unknown'],
     summary:
