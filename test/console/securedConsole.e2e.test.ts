@@ -43,8 +43,9 @@ test('an administrator adds a user and invites a machine, and the audit trail ha
   readerPassword = (await admin.page.getByRole('group', { name: 'New login' }).textContent())!.split(' ').at(-1)!;
   await admin.act('Invite a machine');
   await admin.sees(/^selfman join \S{40}/);
-  await admin.sees('ACL SETUSER reader', admin.card('Audit trail'));
-  await admin.sees('POST /invitations', admin.card('Audit trail'));
+  await admin.sees('selfman token create', admin.card('Tokens'));
+  await admin.sees('asked to add or change the user reader.', admin.card('Audit trail'));
+  await admin.sees('asked to invite a machine.', admin.card('Audit trail'));
   expect(await admin.accessibilityProblems()).toEqual([]);
   await admin.picture('users');
   expect(admin.complaints).toEqual([]);

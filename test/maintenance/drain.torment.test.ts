@@ -29,5 +29,5 @@ test('each machine is drained and switched off without a failed request at the o
 
   await expectNothingLost(bed, load);
   expect(load.failures).toEqual([]);
-  expect(await bed.first.selfman('audit')).toContain('POST /drain b');
+  expect(await bed.first.selfman('audit')).toContain('asked to drain the peer b.');
 });

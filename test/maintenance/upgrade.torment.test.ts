@@ -26,7 +26,7 @@ test('three machines are upgraded under load, without the command', { timeout: t
 
   await expectNothingLost(bed, load);
   expect(load.failures).toEqual([]);
-  expect(await first.selfman('audit')).toMatch(/PUT \/upgrade\/[0-9a-f]{64}/);
+  expect(await first.selfman('audit')).toMatch(/upgrade the system to the package [0-9a-f]{64}/);
 
   await bed.machine('b').stopPeer();
   await bed.machine('b').startPeer();

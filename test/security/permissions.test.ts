@@ -154,8 +154,21 @@ test('the audit trail has the backups that users download', async () => {
   for (const path of ['/backup-file', '/backup?cell=1']) await (await http(login, 'GET', path)).arrayBuffer();
   await vi.waitFor(async () => {
     const trail = (await (await http(ownLogin, 'GET', '/audit')).json()) as AuditReport[];
-    const reads = trail.filter(({ what }) => what.startsWith('GET')).map(({ user, what }) => `${user}: ${what}`);
+    const reads = trail
+      .filter(({ what, problem }) => what.startsWith('GET') && problem !== 'permission')
+      .map(({ user, what }) => `${user}: ${what}`);
     expect(reads.sort()).toEqual(['operate: GET /backup', 'operate: GET /backup-file']);
+  }, wait);
+});
+
+test('the audit trail marks the requests that are refused', async () => {
+  await (await http(ownLogin, 'POST', '/tokens/empty')).arrayBuffer();
+
+  await vi.waitFor(async () => {
+    const trail = (await (await http(ownLogin, 'GET', '/audit?limit=500')).json()) as AuditReport[];
+
+    expect(trail).toContainEqual(expect.objectContaining({ user: 'read', problem: 'permission' }));
+    expect(trail).toContainEqual(expect.objectContaining({ what: 'POST /tokens/empty', problem: 'invalid' }));
   }, wait);
 });
 

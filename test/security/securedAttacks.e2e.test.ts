@@ -72,7 +72,7 @@ test('a hundred thousand wrong passwords cost little, and keep out nobody who kn
   const why = async () =>
     /answers to wrong passwords from 127\.0\.0\.1 wait/i.test(await peers.selfman('a', 'why', '127.0.0.1'));
   await until('the reason', async () => (await why()) || undefined);
-  expect(await peers.selfman('a', 'audit')).toMatch(/shop from 127\.0\.0\.1: wrong password/);
+  expect(await peers.selfman('a', 'audit')).toMatch(/from 127\.0\.0\.1: A client gave a wrong password for user shop/);
 });
 
 test('no log, page, metric, list of processes or backup has a password, a key or an invitation', async () => {

@@ -128,8 +128,8 @@ async function openedBy(key: string): Promise<boolean[]> {
 }
 
 test('the audit trail has the peers that joined with the key', async () => {
-  expect((await peers.selfman('a', 'audit')).match(/peer \w joined/g)?.sort()).toEqual(
-    ['a', 'b', 'c'].map((name) => `peer ${name} joined`),
+  expect((await peers.selfman('a', 'audit')).match(/Peer \w joined/g)?.sort()).toEqual(
+    ['a', 'b', 'c'].map((name) => `Peer ${name} joined`),
   );
 });
 

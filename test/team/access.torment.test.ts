@@ -152,9 +152,9 @@ test('proxy reaches containers, processes and stores', async () => {
   expect(replies).toEqual(['hello', '200', 'api', 'PONG', 'shop']);
   await expect(laptop.selfman('proxy shop.bare 82')).rejects.toThrow('listens at 81, not at 82');
   expect(await bed.first.selfman('audit --limit 200')).toMatch(
-    /token ci .*\/apps\/shop\/connect\?service=bare&port=81/,
+    /Token ci asked to connect to port 81 of the service bare of shop/,
   );
-  expect(await bed.first.selfman('audit --limit 200')).toMatch(/token ci .*\/apps\/shop\/exec\?instance=web/);
+  expect(await bed.first.selfman('audit --limit 200')).toMatch(/Token ci asked to run a program in the instance web/);
 });
 
 test('a dump of 1 GB is complete, and adds at most 50 MB to a peer', async () => {

@@ -1,4 +1,4 @@
-import { type AuditReport, auditShownMax } from '../../management/httpApi/index.ts';
+import { type AuditReport, auditProblemText, auditSentenceOf, auditShownMax } from '../../management/httpApi/index.ts';
 import { fetchJson, type PeerFlags } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
 
@@ -32,7 +32,10 @@ export async function readEntries(flags: AuditFlags): Promise<readonly AuditRepo
   }
 }
 
-function lineOf({ atMs, peer, user, host, what, times }: AuditReport): string {
+function lineOf(entry: AuditReport): string {
+  const { atMs, peer, host, problem, times } = entry;
   const at = new Date(atMs).toISOString().slice(0, 19).replace('T', ' ');
-  return `${at}  ${peer}  ${user || '-'} from ${host}: ${what}${times > 1 ? ` (${times} times)` : ''}`;
+  const mark = problem === undefined ? '' : ` ${auditProblemText(problem)}.`;
+
+  return `${at}  ${peer}  from ${host}: ${auditSentenceOf(entry)}${mark}${times > 1 ? ` (${times} times)` : ''}`;
 }

@@ -1,6 +1,7 @@
 /** The types of the HTTP API, shared by servers and clients. */
 
-export { type AuditReport, auditShownMax, type RotationReport } from './access/audit.ts';
+export { type AuditProblem, type AuditReport, auditShownMax, type RotationReport } from './access/audit.ts';
+export { auditProblemText, auditSentenceOf, isRefusal } from './access/auditSentence.ts';
 export type { NewToken, TokenReport } from './access/tokens.ts';
 export { type LoginReport, passwordBytes, setUserCommand, userInLine } from './access/users.ts';
 export type { AlertNotification, AlertTestReport } from './alerts.ts';

@@ -7,7 +7,7 @@ export type { IdSigner } from './access/operationId.ts';
 export { missingPermission, type Permission } from './access/permission.ts';
 export type { Rights } from './access/rights.ts';
 export type { StoreUsers } from './access/storeSpace.ts';
-export { type Role, roles, rulesOfRole } from './access/user.ts';
+export { type Role, roleOfRules, roles, rulesOfRole } from './access/user.ts';
 export { UserDirectory } from './access/userDirectory.ts';
 export type { AdmissionPolicy } from './connection/admission.ts';
 export { Figures } from './figures.ts';

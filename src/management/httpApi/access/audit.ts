@@ -1,6 +1,13 @@
 /** The most entries in one response of `/audit`. */
 export const auditShownMax = 500;
 
+/**
+ * Why a request was not completed. The first four are refusals: by the rights of a user, by those of a token, for its
+ * input, or for the state of the system. `failed`: it had begun, and has reported an error. `unconfirmed`: the peer could
+ * not complete it in time, so it may still take effect.
+ */
+export type AuditProblem = 'permission' | 'token' | 'invalid' | 'conflict' | 'failed' | 'unconfirmed';
+
 /** An entry of the audit trail, as `/audit` shows it. */
 export interface AuditReport {
   /** Milliseconds since 1970. */
@@ -11,8 +18,13 @@ export interface AuditReport {
   readonly user: string;
   /** The machine that it came from. */
   readonly host: string;
+  /** The route, the Redis command or the name of the event. */
   readonly what: string;
-  /** How often it happened within a second, or for connections and failed logins within an hour. */
+  /** The request in words, such as `deploy shop`. Missing for logins and joins, and in older versions. */
+  readonly action?: string | undefined;
+  /** Missing if the peer has seen none, and in older versions. */
+  readonly problem?: AuditProblem | undefined;
+  /** How often it happened within a second, or for connections, failed logins and problems within an hour. */
   readonly times: number;
   /** Its place in the trail, from 1 on. Missing in older versions. */
   readonly number?: number;

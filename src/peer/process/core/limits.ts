@@ -127,6 +127,12 @@ export const auditEveryMs = 1_000;
 /** The period in which a peer only counts repeated connections and failed logins, and how many such logins it names. */
 export const auditPeriodMs = 3_600_000;
 export const auditedLoginsMax = 4;
+/** The different refusals of one user that a peer names in that period. */
+export const auditedRefusalsMax = 10;
+/** A request that has run this long gets its entry before its outcome is known. */
+export const auditOpenMs = 250;
+/** The audit trail cuts each text of an entry to this length. */
+export const auditTextLengthMax = 1_000;
 
 // Applications.
 /** How often a peer that has just started tries to read the deploy key. */

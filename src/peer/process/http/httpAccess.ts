@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import type { HttpBindings } from '@hono/node-server';
-import type { Context, MiddlewareHandler } from 'hono';
+import type { Context, MiddlewareHandler, Next } from 'hono';
 import { fullRange, type Key, keyAfter, prefixRange } from '../../../foundation/base/index.ts';
 import { localUser } from '../../../foundation/security/index.ts';
 import { atParameter, type LoginReport } from '../../../management/httpApi/index.ts';
@@ -14,6 +14,8 @@ import {
 import { keyOfText } from '../core/keyText.ts';
 import { auditedLengthMax, loginWindowMs } from '../core/limits.ts';
 import type { PeerSecurity } from '../security/index.ts';
+import { actionOf } from './auditAction.ts';
+import { withOutcome } from './auditOutcome.ts';
 import { clientHostOf, isFromPeer, publicClientOf } from './connectionOrigin.ts';
 import { type Operation, reply } from './operation.ts';
 import { takeTurn } from './requestTurns.ts';
@@ -71,7 +73,7 @@ export function accessControl(
   });
   return async (context, next) => {
     const operation = operationOf(context);
-    if (mustHaveToken(context)) return (await refusalOfToken(security, operation, context)) ?? next();
+    if (mustHaveToken(context)) return handleWithToken(security, operation, context, next);
 
     // Only readers learn that a path does not exist.
     const { role = 'read', keys, mayEndLogin } = operation ?? {};
@@ -90,12 +92,16 @@ export function accessControl(
 
     const permission = permissionOf(role, keys, context);
     const missing = missingPermission(rights, permission);
-    if (missing !== undefined) return context.text(`User ${login.name} may not do this: ${missing}.\n`, 403);
+    const event = auditEventOf(login.name, operation, context);
+    if (missing !== undefined) {
+      if (event !== undefined) services.trail.note({ ...event, problem: 'permission' });
+      return context.text(`User ${login.name} may not do this: ${missing}.\n`, 403);
+    }
 
     (context as unknown as Accessed).set('rights', rights);
-    if (isAudited(operation, login.name, context)) directory.report(auditEventOf(login.name, operation, context));
     if (!mayEndLogin) endWhenRevoked(context, rechecks, () => isAllowed(directory, login, permission));
-    return next();
+
+    return event === undefined ? next() : withOutcome(context, next, services.trail.begin(event), 'permission');
   };
 }
 
@@ -105,11 +111,12 @@ export function mustHaveToken({ req, env }: Context): boolean {
   return tokenLoginIn(req.header('authorization')) !== undefined || publicClientOf(socket) !== undefined;
 }
 
-/** Returns undefined if the request may go on. */
-async function refusalOfToken(
+/** Returns the refusal, or undefined after `next` has handled the request. */
+async function handleWithToken(
   security: PeerSecurity,
   operation: Operation | undefined,
   context: Context,
+  next: Next,
 ): Promise<Response | undefined> {
   const { incoming, outgoing } = context.env as HttpBindings;
   const client = publicClientOf(incoming.socket);
@@ -123,15 +130,26 @@ async function refusalOfToken(
   if (login === undefined) return reply('This port accepts only tokens. selfman token create makes one.', 401);
 
   const token = await admitToken(security, login, operation, context);
-  if (!token.ok) return token.error;
+  if (!token.ok && tokenOf(context) === undefined) return token.error;
 
-  const user = requesterOf(context);
-  if (isAudited(operation, user, context)) security.services.trail.note(auditEventOf(user, operation, context));
+  const { trail } = security.services;
+  const event = auditEventOf(requesterOf(context), operation, context);
+  if (!token.ok) {
+    if (event !== undefined) trail.note({ ...event, problem: 'token' });
+    return token.error;
+  }
+
+  await (event === undefined ? next() : withOutcome(context, next, trail.begin(event), 'token'));
   return undefined;
 }
 
-function auditEventOf(user: string, operation: Operation | undefined, context: Context): AuditEvent {
-  return { user, host: hostOf(context), what: auditTextOf(operation, context), kind: operation?.auditKind };
+/** Returns undefined for a request that the audit trail leaves out. */
+function auditEventOf(user: string, operation: Operation | undefined, context: Context): AuditEvent | undefined {
+  if (!isAudited(operation, user, context)) return undefined;
+
+  const { req } = context;
+  const action = operation && actionOf(operation, req.path, (name) => req.query(name));
+  return { user, host: hostOf(context), what: auditTextOf(operation, context), action, kind: operation?.auditKind };
 }
 
 function isAudited(operation: Operation | undefined, user: string, { req, env }: Context): boolean {

@@ -2,6 +2,7 @@ import type { Context } from 'hono';
 import { stream } from 'hono/streaming';
 import type { DeployLine } from '../../../management/httpApi/index.ts';
 import { heartbeatMs } from '../core/limits.ts';
+import { deferOutcome } from './auditOutcome.ts';
 
 /**
  * Returns a response that arrives line by line while `act` runs. A slow client makes `say` wait. Clients and proxies
@@ -13,20 +14,31 @@ export function lines(
   intervalMs = heartbeatMs,
 ): Response {
   context.header('content-type', 'application/x-ndjson');
+  const endAudit = deferOutcome(context);
+
   return stream(context, async (out) => {
     const left = new AbortController();
     out.onAbort(() => left.abort());
 
-    const say = async (line: DeployLine): Promise<void> => void (await out.write(`${JSON.stringify(line)}\n`));
+    const say = async (line: DeployLine): Promise<void> => {
+      if (line.kind === 'error') endAudit?.('failed');
+      await out.write(`${JSON.stringify(line)}\n`);
+    };
+
     let isOver = false;
     const heartbeat = setTimeout(async () => {
       await say({ kind: 'text', text: '' });
       if (!isOver) heartbeat.refresh();
     }, intervalMs);
 
-    await act(say, left.signal).finally(() => {
+    try {
+      await act(say, left.signal);
+      endAudit?.(undefined);
+    } finally {
+      // An exception comes here without an outcome.
+      endAudit?.('failed');
       isOver = true;
       clearTimeout(heartbeat);
-    });
+    }
   });
 }

@@ -22,7 +22,7 @@ export function tokenLoginIn(header = ''): TokenLogin | undefined {
   return name === undefined ? undefined : { name, secret: secret! };
 }
 
-/** Returns the accepted token of a request; undefined for that of a user. */
+/** Returns the token of a request, once its secret is checked; undefined for that of a user. */
 export function tokenOf(context: Context): Token | undefined {
   return (context as WithToken).get('token');
 }
@@ -63,12 +63,13 @@ export async function admitToken(
   if (found.value === undefined) return failure(await refuseUnknown(security, context));
 
   const token = found.value;
+  (context as WithToken).set('token', token);
+
   if (token.expiresMs <= Date.now()) {
     const day = new Date(token.expiresMs).toISOString().slice(0, 10);
     return failure(reply(`The token ${token.name} has expired on ${day}. selfman token create makes a new one.`, 401));
   }
 
-  (context as WithToken).set('token', token);
   if (operation?.forTokens === undefined)
     return failure(reply(`The token ${token.name} may not do this: it needs the login of a user.`, 403));
 

@@ -1,8 +1,9 @@
 import { createHash } from 'node:crypto';
 import { beforeEach, expect, test } from 'vitest';
 import { type TestClient, TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
+import { setUserCommand, userInLine } from '../../../management/httpApi/index.ts';
 import { loginBytesMax, loginMsMax } from '../limits.ts';
-import { newUser } from './user.ts';
+import { newUser, roleOfRules, roles, rulesOfRole } from './user.ts';
 import { UserDirectory } from './userDirectory.ts';
 
 const hash = (text: string): string => createHash('sha256').update(text).digest('hex');
@@ -140,6 +141,37 @@ test('changes of users and failed logins are reported without secrets', () => {
     ' 127.0.0.1 wrong password',
     'app 127.0.0.1 FLUSHALL',
   ]);
+});
+
+test('a command is reported with its action, and with its refusal', () => {
+  said(admin, 'ACL SETUSER app on >secret ~app:* +@all -monitor');
+  const app = gateway.connect();
+  const events: unknown[] = [];
+  users.watch(({ action, problem }) => events.push([action, problem]));
+
+  for (const line of ['FLUSHALL', 'AUTH app secret', 'MONITOR', 'ACL SETUSER x +nothing', 'ACL DELUSER x'])
+    said(app, line);
+
+  expect(events).toEqual([
+    ['watch all Redis commands', 'permission'],
+    ['add or change the user x', 'invalid'],
+    ['remove the user x', undefined],
+  ]);
+});
+
+test.each(roles)('the role %s is found in the list of users, until its rules change', (role) => {
+  const listedRole = () => {
+    const line = said(admin, 'ACL LIST')
+      .split('\r\n')
+      .find((one) => one.startsWith('user app '));
+    return roleOfRules(userInLine(line!).rules);
+  };
+
+  said(admin, setUserCommand('app', 'secret', 'app:*', rulesOfRole[role]).join(' '));
+  expect(listedRole()).toBe(role);
+
+  said(admin, 'ACL SETUSER app -get');
+  expect(listedRole()).toBeUndefined();
 });
 
 test('clients of a user that is removed or turned off are disconnected, and RESET logs out', () => {

@@ -39,6 +39,13 @@ export const rulesOfRole: Readonly<Record<Role, readonly string[]>> = {
   admin: ['+@all'],
 };
 
+/** Returns the role of a user that is turned on, from its rules in `ACL LIST`; undefined if it has other commands. */
+export function roleOfRules(rules: readonly string[]): Role | undefined {
+  const commands = rules.filter((rule) => /^[+-]/.test(rule) && rule !== '-@all').join(' ');
+
+  return rules.includes('on') ? roles.find((role) => rulesOfRole[role].join(' ') === commands) : undefined;
+}
+
 declare module '../../../store/records/index.ts' {
   interface RecordValues {
     users: User;

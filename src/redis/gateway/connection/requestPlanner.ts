@@ -1,7 +1,7 @@
 import { highestCommandLevel, levelOf } from '../../../store/command/index.ts';
 import { levelOfNames } from '../../../store/state/index.ts';
 import { refuseCommand, refuseKeys } from '../access/accessCheck.ts';
-import { auditActionOf, hostOf } from '../access/auditEvent.ts';
+import { type AuditEvent, auditTextsOf, hostOf } from '../access/auditEvent.ts';
 import { subcommandOf } from '../access/commandCategories.ts';
 import { confined } from '../access/storeSpace.ts';
 import type { Client } from '../client.ts';
@@ -48,14 +48,21 @@ export function planRequest(
     refuseUnselected(name, client) ??
     refuseSubscribed(name, client) ??
     (context.memoryLimit.isExceeded && entry.flags.includes('denyoom') ? outOfMemory : undefined);
-  if (refusal !== undefined) return refuse(refusal, size, client, name);
+  if (refusal !== undefined) {
+    audit(entry, request, client, users, refusal);
+    return refuse(refusal, size, client, name);
+  }
 
   client.lastCommand = name;
   const { transaction } = client;
   const planned = prepared(refuseSize(size, request) ?? entry.plan(request, client, context), request, client, context);
-  if (planned.kind === 'postponed') return planned;
+  if (planned.kind === 'postponed') {
+    audit(entry, request, client, users, undefined);
+    return planned;
+  }
 
   const plan = confined((isChecked ? refuseKeys(planned, client, users) : undefined) ?? planned, client);
+  audit(entry, request, client, users, plan.kind === 'fail' ? plan : undefined);
   if (plan.kind === 'fail' && plan.abortsTransaction) return refuse(plan, size, client, name);
 
   if (context.monitors.isActive) showRequest(entry, request, client, transaction, context);
@@ -105,9 +112,6 @@ function deny(entry: CommandEntry, request: Request, client: Client, { users }: 
   const part = subcommandOf(entry, request);
   const denied = refuseCommand(entry, part, client, users);
   if (denied !== undefined) return denied;
-
-  const what = client.hasWaited ? undefined : auditActionOf(entry, part, request);
-  if (what !== undefined) users?.report({ user: client.user, host: hostOf(client.remote), what });
   if (entry.name !== 'exec' || client.transaction === undefined) return undefined;
 
   const lost = client.transaction.checks.map((check) => check()).find((one) => one !== undefined);
@@ -117,6 +121,23 @@ function deny(entry: CommandEntry, request: Request, client: Client, { users }: 
   }
 
   return lost;
+}
+
+/** Reports a command to the audit trail, once. A client without a login has no entries but its failed logins. */
+function audit(
+  entry: CommandEntry,
+  request: Request,
+  client: Client,
+  users: CommandContext['users'],
+  refusal: Failure | undefined,
+): void {
+  if (users === undefined || client.hasWaited || refusal?.error.startsWith('NOAUTH')) return;
+
+  const texts = auditTextsOf(entry, subcommandOf(entry, request), request);
+  if (texts === undefined) return;
+
+  const problem: AuditEvent['problem'] = refusal && (refusal.error.startsWith('NOPERM') ? 'permission' : 'invalid');
+  users.report({ user: client.user, host: hostOf(client.remote), ...texts, problem });
 }
 
 /** An invalid command aborts the transaction that it was sent in. */

@@ -1,16 +1,24 @@
 import { h, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import { type AuditReport, passwordBytes, setUserCommand, userInLine } from '../../../management/httpApi/index.ts';
-import { type Role, roles, rulesOfRole } from '../../../redis/gateway/index.ts';
+import {
+  type AuditReport,
+  auditProblemText,
+  auditSentenceOf,
+  passwordBytes,
+  setUserCommand,
+  type TokenReport,
+  userInLine,
+} from '../../../management/httpApi/index.ts';
+import { type Role, roleOfRules, roles, rulesOfRole } from '../../../redis/gateway/index.ts';
 import { bytesOfText, shown } from '../data/byteText.ts';
 import { runCommands } from '../data/commands.ts';
 import { action } from '../parts/actions.ts';
 import { moment } from '../parts/format.ts';
-import { block, card, note, stack, table, whenLoaded } from '../parts/layout.ts';
+import { block, card, note, stack, table, toned, whenLoaded } from '../parts/layout.ts';
 import { request, useJson, useLoaded } from '../parts/requests.ts';
 import type { ViewProps } from '../parts/route.ts';
 
-const auditMs = 10_000;
+const refreshMs = 10_000;
 
 export function UsersView({ login }: ViewProps): JSX.Element {
   if (!login.isSecured)
@@ -20,7 +28,7 @@ export function UsersView({ login }: ViewProps): JSX.Element {
       note('This system has no TLS and passwords, so it has no users. Other peers join it with selfman start --join.'),
     );
   if (!login.mayAdminister) return card('Users and invitations', undefined, note('These need the role admin.'));
-  return stack(h(Users, {}), h(Invitations, {}), h(AuditTrail, {}));
+  return stack(h(Users, {}), h(Tokens, {}), h(Invitations, {}), h(AuditTrail, {}));
 }
 
 function Users(): JSX.Element {
@@ -49,7 +57,7 @@ function Users(): JSX.Element {
 
   const rowOf = ({ name, rules }: ReturnType<typeof userInLine>) => [
     shown(name),
-    h('span', { class: 'text value' }, shown(rules.join(' '))),
+    ...rightsOf(rules),
     action(
       'Remove',
       {
@@ -72,7 +80,50 @@ function Users(): JSX.Element {
       note('The password is shown once. Clients also need the certificate that selfman ca prints.'),
       block('New login', secret),
     ],
-    whenLoaded(users, (all) => table('Users', ['User', 'Rules', 'Action'], all, rowOf)),
+    whenLoaded(users, (all) => table('Users', ['User', 'Role', 'Keys', 'Action'], all, rowOf)),
+  );
+}
+
+/** Returns the role and the keys of a user. Rules that are no role are shown as Redis writes them. */
+function rightsOf(rules: readonly string[]): readonly JSX.Element[] {
+  const isKeyRule = (rule: string): boolean => /^[~%]/.test(rule);
+  const patterns = rules.filter(isKeyRule).map((rule) => rule.replace(/^~/, ''));
+  const keys = patterns.includes('*') ? 'all' : patterns.join(', ') || 'none';
+  const role = roleOfRules(rules) ?? `own rules: ${rules.filter((rule) => !isKeyRule(rule)).join(' ')}`;
+
+  return [role, keys].map((text) => h('span', { class: 'text value' }, shown(text)));
+}
+
+function Tokens(): JSX.Element {
+  const tokens = useJson<readonly TokenReport[]>('tokens', refreshMs);
+
+  const revoke = (name: string) => {
+    const question = {
+      title: `Revoke token ${name}`,
+      verb: 'Revoke',
+      text: 'Its open connections end, and jobs that use it fail.',
+      command: `selfman token revoke ${name}`,
+    };
+
+    return action('Revoke', question, async () => {
+      const response = await request(`tokens/${encodeURIComponent(name)}`, { method: 'DELETE' });
+      return (await response.text()).trim();
+    });
+  };
+
+  const rowOf = ({ name, apps, createdMs, expiresMs }: TokenReport) => [
+    name,
+    apps.join(', '),
+    moment(createdMs),
+    expiresMs <= Date.now() ? toned('warn', `expired ${moment(expiresMs)}`) : moment(expiresMs),
+    revoke(name),
+  ];
+  const titles = ['Token', 'Applications', 'Created', 'Expires', 'Action'];
+
+  return card(
+    'Tokens',
+    undefined,
+    whenLoaded(tokens, (all) => table('Tokens', titles, all, rowOf, 'There are none. selfman token create makes one.')),
   );
 }
 
@@ -105,17 +156,17 @@ function Invitations(): JSX.Element {
 }
 
 function AuditTrail(): JSX.Element {
-  const trail = useJson<readonly AuditReport[]>('audit?limit=100', auditMs);
-  const rowOf = ({ atMs, user, host, peer, what, times }: AuditReport) => [
-    moment(atMs),
-    user,
-    host,
-    peer,
-    times > 1 ? `${what} (${times} times)` : what,
+  const trail = useJson<readonly AuditReport[]>('audit?limit=100', refreshMs);
+  const rowOf = (entry: AuditReport) => [
+    moment(entry.atMs),
+    h('span', { class: 'text' }, auditSentenceOf(entry), entry.times > 1 && ` (${entry.times} times)`),
+    entry.problem === undefined ? '' : toned('warn', auditProblemText(entry.problem)),
+    entry.host,
+    entry.peer,
   ];
   return card(
     'Audit trail',
     undefined,
-    whenLoaded(trail, (all) => table('Audit trail', ['Time', 'User', 'From', 'Peer', 'Event'], all, rowOf)),
+    whenLoaded(trail, (all) => table('Audit trail', ['Time', 'Event', 'Problem', 'From', 'Peer'], all, rowOf)),
   );
 }
