@@ -24,6 +24,8 @@ export interface AppPlan {
   readonly jobs: readonly Job[];
   /** Runs once before the new release gets requests, such as a migration; empty: nothing. */
   readonly prepare: string;
+  /** The secrets that the build command and each installation of packages get as variables. */
+  readonly buildSecrets?: readonly string[] | undefined;
   /** The shell of its commands; missing: `sh`. */
   readonly shell?: 'bash' | undefined;
   /** When memory is short, an application with a higher one runs first; missing: 0. */

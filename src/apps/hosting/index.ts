@@ -29,6 +29,7 @@ export {
 export { CalmWatch } from './calmWatch.ts';
 export { capacityFor } from './capacity.ts';
 export { StoreAccess } from './contact/storeAccess.ts';
+export { mountsAppSecrets, secretNameOfId } from './containers/buildSecrets.ts';
 export {
   convertedRecord,
   convertedSince,
@@ -414,6 +415,7 @@ export {
   addressPartsOf,
   asUsed,
   isPassable,
+  isReservedSecret,
   ownVariables,
   registrySecret,
   type UsedService,

@@ -76,6 +76,8 @@ export interface Assignment {
   readonly environment: Readonly<Record<string, string>>;
   /** Sealed values. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** Sealed like `secrets`. Only the installation of the packages gets them. Missing if there are none. */
+  readonly buildSecrets?: Readonly<Record<string, string>> | undefined;
   /** Missing unless it has templates. These secrets fill them, and do not become variables. */
   readonly references?: StoredService['references'];
   readonly uses: readonly UsedService[];
@@ -454,13 +456,15 @@ function surroundings(release: Release, user: Pick<Job, 'environment' | 'secrets
   const references = user.references?.filter(
     (name) => !user.secrets.includes(name) && entryOf(release.secrets, name) !== undefined,
   );
-  const secrets = [...user.secrets, ...(references ?? [])];
+  const sealed = (names: readonly string[]) =>
+    Object.fromEntries(names.map((name) => [name, entryOf(release.secrets, name) ?? '']));
 
   return {
     shell: release.shell,
     environment,
     references,
-    secrets: Object.fromEntries(secrets.map((name) => [name, entryOf(release.secrets, name) ?? ''])),
+    secrets: sealed([...user.secrets, ...(references ?? [])]),
+    ...(release.buildSecrets && { buildSecrets: sealed(release.buildSecrets) }),
     uses: uses.flatMap((used) => release.services.filter(({ name }) => name === used).map(asUsed)),
   };
 }

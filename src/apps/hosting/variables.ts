@@ -1,4 +1,6 @@
 import { type AppPlan, secretNamesOf } from './app.ts';
+import { buildSecretsOf } from './containers/buildSecrets.ts';
+import { releaseValuePrefix } from './references.ts';
 import { authSecretsOf, isImageDatabase, runsCode, type StoredService, specOf } from './service/index.ts';
 
 /** The variables that tell an instance where it listens and what it is. */
@@ -6,6 +8,11 @@ export const ownVariables = ['PORT', 'HOST', 'APP_NAME', 'APP_SERVICE', 'APP_INS
 
 /** The secret with the passwords of registries, as lines of `USER:PASSWORD@REGISTRY`. */
 export const registrySecret = 'SELFMAN_REGISTRIES';
+
+/** Whether only Selfman itself may read a secret. */
+export function isReservedSecret(name: string): boolean {
+  return name === registrySecret || name.startsWith(releaseValuePrefix);
+}
 
 export const variablePattern = /^[A-Za-z_][A-Za-z0-9_]*$/;
 
@@ -83,10 +90,12 @@ export function withAllSecrets<T extends AppPlan>(plan: T, names: readonly strin
   return { ...plan, services: plan.services.map((one) => (runsCode(one) ? { ...one, secrets } : one)) };
 }
 
-/** Returns the names of the secrets that reach no service and no job. */
+/** Returns the names of the secrets that reach no service, no job and no build. */
 export function unusedSecrets(plan: AppPlan, names: readonly string[]): readonly string[] {
   const { services, jobs } = withAllSecrets(plan, names);
-  const used = new Set([...[...services, ...jobs].flatMap(secretNamesOf), ...services.flatMap(authSecretsOf)]);
+  const variables = [...services, ...jobs].flatMap(secretNamesOf);
+  const used = new Set([...variables, ...services.flatMap(authSecretsOf), ...buildSecretsOf(plan)]);
+
   return names.filter((name) => !used.has(name) && name !== registrySecret);
 }
 

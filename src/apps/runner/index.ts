@@ -63,4 +63,4 @@ export type {
 } from './messages.ts';
 export { type ImageTrial, writeLocalCopy } from './postgres/index.ts';
 export { buildCommand, pack, unpack } from './release/index.ts';
-export type { ClientTask, CommandTask, ExecTask, PlacedTask } from './workload/index.ts';
+export type { BuildTask, ClientTask, CommandTask, ExecTask, PlacedTask } from './workload/index.ts';

@@ -219,10 +219,27 @@ test('a build changes its folder, with the variables of a process and a larger h
   const folder = join(data, 'apps/build-1/app');
   mkdirSync(folder, { recursive: true });
   const command = 'echo $APP_NAME $NODE_ENV $NODE_OPTIONS > built; exit 3';
-  const build = { kind: 'build', app: 'shop', id: 'build-1', command, folder } as const;
+  const build = { kind: 'build', app: 'shop', id: 'build-1', command, folder, secrets: {} } as const;
 
   expect(await tasks.run({ kind: 'command', task: build, hasInput: false }, () => undefined)).toBe(3);
   expect(readFileSync(join(folder, 'built'), 'utf8')).toBe('shop production --max-old-space-size=3072\n');
+});
+
+test('BUILD-1: a build gets its secrets as variables, and its output has them masked', async () => {
+  const folder = join(data, 'apps/build-2/app');
+  mkdirSync(folder, { recursive: true });
+  const command = 'printf %s "$KEY" > built; printf "the first-"; sleep 0.1; echo line; echo "$KEY" >&2; printf fir';
+  const secrets = { KEY: 'first-line\nsecond-line' };
+  const build = { kind: 'build', app: 'shop', id: 'build-2', command, folder, secrets } as const;
+  const shown = { output: '', errors: '' };
+
+  const code = await tasks.run({ kind: 'command', task: build, hasInput: false }, (chunk, isError) => {
+    shown[isError ? 'errors' : 'output'] += chunk;
+    tasks.onClientEvent({ kind: 'taken', id: build.id });
+  });
+
+  expect([code, readFileSync(join(folder, 'built'), 'utf8')]).toEqual([0, secrets.KEY]);
+  expect(shown).toEqual({ output: 'the ***\nfir', errors: '***\n' });
 });
 
 test('SLOW-2: programs with a slow page or a migration start, and one that does nothing gets twice the time', async () => {

@@ -109,6 +109,23 @@ secrets: { key: { file: key.txt } }`;
   expect(app.files).toEqual(['compose.yaml']);
 });
 
+test('ENV-1: a build gets no secret of production', async () => {
+  const text = `services: { web: { build: { context: ., secrets: [key, token] } } }
+secrets: { key: { file: key.txt }, token: { environment: TOKEN } }`;
+  const files = {
+    'compose.yaml': text,
+    Dockerfile: 'FROM scratch',
+    '.env': 'TOKEN=production',
+    'key.txt': 'production',
+  };
+  await expect(read(files, { env: 'pr-1' })).rejects.toThrow(/Create key\.txt\.pr-1.*TOKEN has no value/s);
+
+  const app = await read({ '.env.pr': 'TOKEN=one', 'key.txt.pr': 'two' }, { env: 'pr-1' });
+  expect(Object.values(app.values)).toEqual(expect.arrayContaining(['one', 'two']));
+  expect(JSON.stringify(app)).not.toContain('production');
+  expect(app.files).toEqual(['Dockerfile', 'compose.yaml']);
+});
+
 test('ENV-1: files that the overlay replaces, and those of other environments, stay out of a build', async () => {
   execFileSync('git', ['init', '-q'], { cwd: folder });
   const files = {

@@ -28,13 +28,21 @@ type Row = readonly [label: string, text: string | undefined];
 const labelWidth = 12;
 
 /** Returns the lines that say what a plan would run. They contain no secret and no local value. */
-export function planLines({ services, jobs, prepare, priority, sleepAfterMs }: AppPlan): readonly string[] {
+export function planLines({
+  services,
+  jobs,
+  prepare,
+  buildSecrets,
+  priority,
+  sleepAfterMs,
+}: AppPlan): readonly string[] {
   const isReachable = services.some((one) => isPublic(one) || one.publicPorts?.length);
   const isHidden = !isReachable && services.some((one) => kindOf(one) === 'process');
 
   return [
     ...services.flatMap(serviceLines),
     ...jobs.map(({ name, schedule, command }) => `${name}: a job at ${schedule}: ${command}`),
+    ...(buildSecrets === undefined ? [] : [`secrets of the build: ${buildSecrets.join(', ')}`]),
     ...(prepare === '' ? [] : [`before each release: ${prepare}`]),
     ...(priority === undefined ? [] : [`priority: ${priority}`]),
     ...(sleepAfterMs === undefined ? [] : [`sleep: ${sleepTime.print(sleepAfterMs)}`]),

@@ -1,5 +1,6 @@
 import type { AppPlan } from '../app.ts';
 import type { Container, StoredService } from '../service/index.ts';
+import { buildSecretsOf } from './buildSecrets.ts';
 
 /** The support of a machine for containers. */
 export interface ContainerSupport {
@@ -60,7 +61,8 @@ export function needsNetworkLevel({ services }: AppPlan): boolean {
 }
 
 /** Names a setting of a plan that peers below `levelFor.serviceSettings` would ignore or refuse. */
-export function gatedSettingIn({ services, remembered }: AppPlan): string | undefined {
+export function gatedSettingIn(plan: AppPlan): string | undefined {
+  const { services, remembered } = plan;
   if (services.some(({ isUncompressed }) => isUncompressed)) return 'compress';
 
   const hasOwnTarget = remembered?.domains?.some(({ path, hasOwnPort }) => path ?? hasOwnPort);
@@ -69,6 +71,9 @@ export function gatedSettingIn({ services, remembered }: AppPlan): string | unde
 
   const hasDns = services.some(({ container: one }) => one?.nameServers ?? one?.searchDomains ?? one?.resolverOptions);
   if (hasDns) return 'dns';
+
+  const listsSecrets = services.some(({ container }) => container?.source.kind === 'build' && container.source.secrets);
+  if (listsSecrets || buildSecretsOf(plan).length > 0) return 'a build with secrets';
 
   const counts = services.flatMap(({ publicPorts, container }) => [publicPorts?.length, container?.udpPorts?.length]);
   if (counts.some((count = 0) => count > earlierPortsMax)) return `a service with more than ${earlierPortsMax} ports`;

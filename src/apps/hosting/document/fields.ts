@@ -3,6 +3,7 @@ import { sleepTime } from '../../../management/autopilot/document/index.ts';
 import {
   domainsMax,
   instancesMax,
+  isReservedSecret,
   type Job,
   keeperStartMsDefault,
   partsMax,
@@ -62,7 +63,13 @@ import { readSchedule } from './readers/scheduleField.ts';
 import { amountInto, commandInto, wordInto } from './readers/singleValues.ts';
 import { readFallback, readRoot } from './readers/siteFields.ts';
 import { readProtocol, readPublicPorts } from './readers/tcpFields.ts';
-import { readDependencies, readEnvironment, readReferences, readSecrets } from './readers/variableFields.ts';
+import {
+  readBuildSecrets,
+  readDependencies,
+  readEnvironment,
+  readReferences,
+  readSecrets,
+} from './readers/variableFields.ts';
 
 export const nameSchema = z.string().regex(appNamePattern);
 const shortText = z.string().max(pathLengthMax);
@@ -460,6 +467,18 @@ export const appFields: FieldTable<Open<Omit<AppFile, 'services' | 'jobs'>>> = {
     example: 'make',
     default: 'the script `build` of `package.json`',
     help: 'The command that [builds](../operate/app-builds.md) the release, after its packages are installed.',
+  },
+  build_secrets: {
+    read: readBuildSecrets,
+    stored: {
+      buildSecrets: z
+        .array(variableSchema.refine((name) => !isReservedSecret(name)))
+        .max(secretsMax)
+        .optional(),
+    },
+    example: '[NPM_TOKEN]',
+    default: 'none',
+    help: 'The [secrets](../operate/app-builds.md#secrets) that `build` and the installation of packages get as variables.',
   },
   release: {
     alsoCalled: ['migrate', 'prepare'],

@@ -9,6 +9,8 @@ export type ImageSource =
       readonly dockerfile: string;
       readonly args: Readonly<Record<string, Template>>;
       readonly target?: string | undefined;
+      /** The `build.secrets` of a Compose file, by the ids of their mounts. */
+      readonly secrets?: Readonly<Record<string, Template>> | undefined;
     };
 
 /** A text in which `${NAME}` is replaced and `$$` is a dollar sign, if its service has `references`. */

@@ -1,6 +1,6 @@
 import { memoryBytesDefault } from '../../hosting/index.ts';
 import { viewOfRelease } from '../drivers/index.ts';
-import type { Machine, Owner, Print, ProcessGroup } from '../machine/index.ts';
+import { type Machine, type Owner, type Print, type ProcessGroup, SecretMask } from '../machine/index.ts';
 import { type BuildTask, baseEnvironment, identityVariables, runtimeVariables } from '../workload/index.ts';
 import { exitOf } from './exit.ts';
 
@@ -41,19 +41,29 @@ export class Build {
     await this.#machine.confinement.prepare(this.#owner);
     if (this.#isStopping) return 1;
 
-    const { command, folder } = this.task;
+    const { command, folder, secrets } = this.task;
+    const output = new SecretMask(Object.values(secrets));
+    const errors = new SecretMask(Object.values(secrets));
+    const show: Print = (bytes, isError) => (bytes.length > 0 ? print(bytes, isError) : undefined);
+
     const home = this.#machine.makeHome(this.#owner, scratch, true);
     const { shown, hasFixedPath } = viewOfRelease(folder, this.#machine.shownIsolation(this.#owner));
     const env = {
-      ...baseEnvironment(shown, home),
       ...runtimeVariables(memoryBytes),
+      ...secrets,
+      ...baseEnvironment(shown, home),
       ...identityVariables(this.task, noRelease),
     };
 
     const request = { release: folder, hasFixedPath, home, env, isBuilding: true };
-    this.#group = this.#machine.start({ ...this.#owner, command }, request, print);
+    this.#group = this.#machine.start({ ...this.#owner, command }, request, (chunk, isError) =>
+      show((isError ? errors : output).add(chunk), isError),
+    );
 
     const { code } = await exitOf(this.#group, 0, print);
+    void show(output.end(), false);
+    void show(errors.end(), true);
+
     return code;
   }
 }

@@ -70,4 +70,5 @@ export { type Exit, type Print, ProcessGroup } from './processGroup.ts';
 export { ProcessSurvey } from './processSurvey.ts';
 export { isStopped, type Process, processes, readProcFile, signal } from './processTable.ts';
 export { remove, removedName } from './removal.ts';
+export { SecretMask } from './secretMask.ts';
 export { canOpenTerminal, Terminal, type TerminalRequest, type TerminalSize } from './terminal.ts';

@@ -77,3 +77,7 @@ export const openPortsMsMax = 60_000;
 export const openPortsMax = 8;
 /** The runner, and with it the ingress, stands still while it makes the output pipes of a process. */
 export const pipesMsMax = 5_000;
+/** All secrets of one build. They are passed as variables, and Linux limits one of those to 128 KB. */
+export const buildSecretBytesMax = 100 * 1024;
+/** A shorter secret, or line of one, is not masked: it would hide ordinary output, and its places would reveal it. */
+export const maskedLengthMin = 4;

@@ -1,4 +1,4 @@
-import type { Machine } from '../machine/index.ts';
+import { type Machine, SecretMask } from '../machine/index.ts';
 import { baseEnvironment, type PackedRelease } from '../workload/index.ts';
 import { installCommand } from './installCommand.ts';
 import { installErrorLengthMax, installMsMax } from './limits.ts';
@@ -24,10 +24,14 @@ function install(machine: Machine, owner: PackedRelease, release: string, scratc
     await machine.confinement.prepare(owner);
 
     const home = machine.makeHome(owner, scratch, true);
+    const env = { ...owner.buildSecrets, ...baseEnvironment(release, home) };
+    const values = Object.values(owner.buildSecrets ?? {});
+    const masks = { output: new SecretMask(values), errors: new SecretMask(values) };
     let output = '';
-    const request = { release, home, env: baseEnvironment(release, home), isBuilding: true };
-    const group = machine.start({ ...owner, command }, request, (chunk) => {
-      output = (output + String(chunk)).slice(-installErrorLengthMax);
+
+    const request = { release, home, env, isBuilding: true };
+    const group = machine.start({ ...owner, command }, request, (chunk, isError) => {
+      output = (output + String((isError ? masks.errors : masks.output).add(chunk))).slice(-installErrorLengthMax);
     });
 
     const timeout = setTimeout(() => {

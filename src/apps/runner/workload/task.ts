@@ -5,6 +5,8 @@ import type { Owner } from '../machine/index.ts';
 export interface PackedRelease extends Owner, Pick<Assignment, 'files'> {
   /** The path of the packed files. */
   readonly archive: string;
+  /** The opened values that the installation of its packages gets as variables. */
+  readonly buildSecrets?: Readonly<Record<string, string>> | undefined;
 }
 
 interface ReleaseTask extends PackedRelease, Pick<Assignment, 'id' | 'release' | 'memoryBytes'> {}
@@ -54,6 +56,8 @@ export interface BuildTask extends Pick<Assignment, 'app' | 'id' | 'command'> {
   readonly kind: 'build';
   /** The unpacked project, which the command may change. */
   readonly folder: string;
+  /** The opened values that it gets as variables. */
+  readonly secrets: Readonly<Record<string, string>>;
 }
 
 /** A command of an operator in a running instance. */

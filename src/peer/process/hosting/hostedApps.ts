@@ -349,7 +349,7 @@ export class HostedApps {
     if (this.runner === undefined) return failure('this peer runs no applications: deploy through another one');
 
     try {
-      const packed = await buildRelease(this.runner, this.#runtime.folder, { ...deployment, app: name, build }, client);
+      const packed = await buildRelease(this.#runtime, { ...deployment, app: name, build }, client);
       return client.left.aborted ? failure('the client has left') : success({ ...deployment, packed });
     } catch (error) {
       return failure((error as Error).message);

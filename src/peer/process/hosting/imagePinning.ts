@@ -4,11 +4,12 @@ import {
   type App,
   type Container,
   copiesWanted,
-  entryOf,
   expand,
   type ImageSource,
   inImageOrder,
+  isReservedSecret,
   type LookUp,
+  mountsAppSecrets,
   obstacleTo,
   type PinnedImage,
   registrySecret,
@@ -22,6 +23,7 @@ import { unreachable } from '../core/recordStore.ts';
 import { printLine } from '../runtime/index.ts';
 import { architecturesInOrder, knownImageOf, mayHavePrivateImages } from './imageChoice.ts';
 import type { Completion } from './planCompletion.ts';
+import { openSecrets } from './releaseSecrets.ts';
 
 export interface Pinning extends Completion {
   readonly peers: ImageJob['peers'];
@@ -30,6 +32,8 @@ export interface Pinning extends Completion {
   /** The applications whose images this one may use, itself last. One with logins may have private images. */
   readonly lenders: readonly App[];
   readonly secretOf: (name: string) => string | undefined;
+  /** The secrets of the application that a Dockerfile may mount. */
+  readonly mountable: Readonly<Record<string, string>>;
 }
 
 /** The error of `skopeo` for an image that exists only for other architectures. */
@@ -59,15 +63,15 @@ export async function preparePinning(
   if (apps === undefined) return failure(unreachable);
 
   const own = apps.find(({ name }) => name === app);
-  const secretOf = (name: string): string | undefined => {
-    const sealed = entryOf(own?.secrets ?? {}, name);
-    return sealed && runtime.seal.canOpen(sealed) ? runtime.seal.open(sealed) : entryOf(deployment.values ?? {}, name);
-  };
+  const secrets = openSecrets(own, deployment.values, runtime.seal);
+  const secretOf = (name: string): string | undefined => secrets.get(name);
+  const mountable = Object.fromEntries([...secrets].filter(([name]) => !isReservedSecret(name)));
 
   const live = (own && releaseOf(own, own.live)?.services) ?? [];
   const others = apps.filter((one) => one !== own && !mayHavePrivateImages(one));
+  const lenders = [...others, ...(own ? [own] : [])];
 
-  return success({ ...completion, peers: peers.value, live, lenders: [...others, ...(own ? [own] : [])], secretOf });
+  return success({ ...completion, peers: peers.value, live, lenders, secretOf, mountable });
 }
 
 async function pinAll(
@@ -84,11 +88,7 @@ async function pinAll(
       continue;
     }
 
-    const key = JSON.stringify([
-      sourceOf(service, pinning.secretOf),
-      container.platform,
-      architecturesFor(service, pinning),
-    ]);
+    const key = JSON.stringify([sourceOf(service, pinning), container.platform, architecturesFor(service, pinning)]);
     const image = images.has(key) ? success(images.get(key)!) : await pin(service, pinning);
     if (!image.ok) return image;
 
@@ -103,7 +103,7 @@ export async function pin(service: StoredService, pinning: Pinning): Promise<Res
   const { app, peers, client, secretOf } = pinning;
   const lacking = (reason: string) => failure(`${service.name} has no image: ${reason.replace(/\.$/, '')}`);
 
-  const source = sourceOf(service, secretOf);
+  const source = sourceOf(service, pinning);
   if (!source.ok) return source;
 
   const id = randomUUID();
@@ -171,19 +171,34 @@ async function fileFor(
   return stored.ok ? success(uploads.pathOf(app, id)) : stored;
 }
 
-/** Expands the arguments of a build. */
-function sourceOf({ container, references }: StoredService, lookUp: LookUp): Result<ImageSource, string> {
+/** Expands the arguments of a build, and gives it the values of its secrets. The result is never stored (BUILD-1). */
+function sourceOf(
+  { container, references }: StoredService,
+  { secretOf, mountable }: Pinning,
+): Result<ImageSource, string> {
   const { source } = container!;
-  if (source.kind !== 'build' || references === undefined) return success(source);
+  if (source.kind !== 'build') return success(source);
 
-  const args = new Map<string, string>();
-  for (const [name, template] of Object.entries(source.args)) {
+  const args = references === undefined ? success(source.args) : expandAll(source.args, secretOf);
+  if (!args.ok) return args;
+
+  const secrets = mountsAppSecrets(container!) ? success(mountable) : expandAll(source.secrets ?? {}, secretOf);
+  return secrets.ok ? success({ ...source, args: args.value, secrets: secrets.value }) : secrets;
+}
+
+function expandAll(
+  templates: Readonly<Record<string, string>>,
+  lookUp: LookUp,
+): Result<Record<string, string>, string> {
+  const values = new Map<string, string>();
+
+  for (const [name, template] of Object.entries(templates)) {
     const value = expand(template, lookUp);
     if (!value.ok) return value;
-    args.set(name, value.value);
+    values.set(name, value.value);
   }
 
-  return success({ ...source, args: Object.fromEntries(args) });
+  return success(Object.fromEntries(values));
 }
 
 /** Names the peers that cannot run the containers. Fails if this peer cannot make their images. */

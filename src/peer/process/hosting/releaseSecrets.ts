@@ -22,10 +22,10 @@ export function secretsAsIn(release: ReleaseContent, app: App): Secrets {
   return { ...generatedSecretsOf(app), ...secretsOf(release, 'application') };
 }
 
-export function listedSecrets({ services, jobs }: AppPlan): readonly string[] {
+export function listedSecrets({ services, jobs, buildSecrets = [] }: AppPlan): readonly string[] {
   const variables = [...services, ...jobs].flatMap(({ secrets }) => secrets);
 
-  return [...new Set([...variables, ...services.flatMap(authSecretsOf)])];
+  return [...new Set([...variables, ...services.flatMap(authSecretsOf), ...buildSecrets])];
 }
 
 /** Returns the secrets without which a release cannot be made again. */
@@ -53,4 +53,16 @@ export function secretsForCopy(release: ReleaseContent, newest: Secrets): Secret
   const own = Object.entries(release.secrets).filter(([name]) => needed.includes(name));
 
   return { ...Object.fromEntries(own), ...newest, ...secretsOf(release, 'release') };
+}
+
+/** Returns the values that a build may use: the secrets of its own application (ENV-1), and those of the deployment. */
+export function openSecrets(
+  app: App | undefined,
+  values: Readonly<Record<string, string>> | undefined,
+  seal: SecretSeal,
+): ReadonlyMap<string, string> {
+  const readable = Object.entries(app?.secrets ?? {}).filter(([, sealed]) => sealed === '' || seal.canOpen(sealed));
+  const opened = readable.map(([name, sealed]) => [name, sealed && seal.open(sealed)] as const);
+
+  return new Map([...Object.entries(values ?? {}), ...opened]);
 }

@@ -11,6 +11,7 @@ import {
   releasesKept,
 } from '../../../apps/hosting/index.ts';
 import {
+  type BuildTask,
   blobFolderOf,
   ChildSockets,
   type DataMessage,
@@ -264,8 +265,10 @@ export class HostRunner implements Runner {
     return uses.some(({ isStore, service }) => isStore && this.#init.storeUrl(app, service) === undefined);
   }
 
-  #canOpen({ secrets }: Assignment): boolean {
-    return Object.values(secrets).every((sealed) => sealed === '' || this.#init.seal.canOpen(sealed));
+  #canOpen({ secrets, buildSecrets }: Assignment): boolean {
+    return Object.values({ ...secrets, ...buildSecrets }).every(
+      (sealed) => sealed === '' || this.#init.seal.canOpen(sealed),
+    );
   }
 
   #withhold(assignments: readonly Assignment[]): void {
@@ -422,11 +425,11 @@ export class HostRunner implements Runner {
   }
 
   /** Runs a command in a folder, which it may change. */
-  async build(app: string, command: string, folder: string, client: Client): Promise<number> {
+  async build(task: Omit<BuildTask, 'kind' | 'id'>, client: Client): Promise<number> {
     if (!(await this.#awaitClearance())) throw new Error(unclearedText);
 
     const id = `build-${Math.random().toString(36).slice(2)}`;
-    return this.#running().run({ kind: 'build', app, id, command, folder }, client);
+    return this.#running().run({ ...task, kind: 'build', id }, client);
   }
 
   stop(): void {
@@ -452,13 +455,13 @@ export class HostRunner implements Runner {
 
   #localValuesOf(assignment: Assignment, archive: string): LocalValues {
     const { app, uses } = assignment;
-    const secrets = Object.entries(assignment.secrets).map(
-      ([name, value]) => [name, value && this.#init.seal.open(value)] as const,
-    );
+    const opened = (sealed: Assignment['secrets']) =>
+      Object.fromEntries(Object.entries(sealed).map(([name, value]) => [name, value && this.#init.seal.open(value)]));
     const stores = uses.filter(({ isStore }) => isStore);
     return {
       archive,
-      secrets: Object.fromEntries(secrets),
+      secrets: opened(assignment.secrets),
+      ...(assignment.buildSecrets && { buildSecrets: opened(assignment.buildSecrets) }),
       stores: Object.fromEntries(stores.map(({ service }) => [service, this.#init.storeUrl(app, service)!])),
     };
   }

@@ -2,7 +2,7 @@ import { type Assignment, dataNameOf } from '../../../apps/hosting/index.ts';
 import type { CommandTask, PlacedTask } from '../../../apps/runner/index.ts';
 
 /** The parts of a task that only its peer knows. */
-export type LocalValues = Pick<CommandTask, 'archive' | 'secrets' | 'stores'>;
+export type LocalValues = Pick<CommandTask, 'archive' | 'buildSecrets' | 'secrets' | 'stores'>;
 
 /** Returns the task for an assignment. Its type shows only the fields that have a meaning for its kind. */
 export function taskOf(assignment: Assignment, local: LocalValues): PlacedTask {
@@ -10,7 +10,7 @@ export function taskOf(assignment: Assignment, local: LocalValues): PlacedTask {
     case 'program':
       return { ...assignment, ...local, kind: 'instance', storage: storageOf(assignment) };
     case 'files':
-      return { ...assignment, kind: 'site', archive: local.archive };
+      return { ...assignment, kind: 'site', archive: local.archive, buildSecrets: local.buildSecrets };
     case 'run':
       return commandTaskOf(assignment, local);
   }

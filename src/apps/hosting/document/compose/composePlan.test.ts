@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { success } from '../../../../foundation/base/index.ts';
-import { expand } from '../../index.ts';
+import { expand, gatedSettingIn } from '../../index.ts';
 import { parseAppFile } from '../appFile.ts';
 import { serviceFields } from '../fields.ts';
 import { planSchema } from '../planSchema.ts';
@@ -378,4 +378,28 @@ test('the options of a volume driver are accepted only if they are empty', () =>
   for (const options of ['{}', 'null', '{ type: "", o: null, device: "$UNSET" }'])
     expect(withOptions(options).first.container.mounts).toHaveLength(1);
   expect(() => withOptions('{ type: nfs, device: "" }')).toThrow('driver_opts is not supported');
+});
+
+test('BUILD-1: the secrets of a build come from files, variables and the application, and stay out of the plan', () => {
+  const text = `services:
+  web:
+    build: { context: ., secrets: [key, { source: token, target: npm }, api-key] }
+secrets:
+  key: { file: key.pem }
+  token: { environment: TOKEN }
+  api-key: { external: true }`;
+  const files = { Dockerfile: 'FROM scratch', 'key.pem': 'first $line\nsecond\n', '.env': 'TOKEN=from-env' };
+
+  const { file, values } = outcomeOf(text, files, { setup: { secrets: ['api_key'] } }).plan.value;
+  const { secrets } = planSchema.parse(file).services[0]!.container!.source;
+  const given = Object.entries(secrets).map(([id, one]) => [
+    id,
+    expand(one, (name) => values[name] ?? `<${name}>`).value,
+  ]);
+
+  expect(Object.fromEntries(given)).toEqual({ key: files['key.pem'], npm: 'from-env', 'api-key': '<api_key>' });
+  expect(JSON.stringify(file)).not.toMatch(/second|from-env/);
+  expect(gatedSettingIn(file)).toBe('a build with secrets');
+  expect(() => read(text, files)).toThrow('api_key has no value. Set it in .env, or with selfman secrets set.');
+  expect(() => read(web('build: { secrets: [other] }'), files)).toThrow('other is not defined');
 });

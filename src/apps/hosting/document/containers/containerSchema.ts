@@ -63,6 +63,7 @@ export const imageSourceSchema = z.discriminatedUnion('kind', [
     dockerfile: z.string().max(textLengthMax),
     args: z.record(variableNameSchema, word).refine(isShort),
     target: hostNameSchema.optional(),
+    secrets: z.record(variableNameSchema, word).refine(isShort).optional(),
   }),
 ]);
 

@@ -1,7 +1,7 @@
 import { similarTo } from '../../../../management/autopilot/document/index.ts';
-import { variablePattern } from '../../index.ts';
+import { type AppPlan, isReservedSecret, variablePattern } from '../../index.ts';
 import type { Value } from '../appDocument.ts';
-import type { Advice, OpenPart, Reading } from '../fieldRow.ts';
+import type { Advice, Open, OpenPart, Reading } from '../fieldRow.ts';
 import { valueLengthMax } from '../limits.ts';
 import { withLiteralCommand } from './containerFields.ts';
 import { checkReferences, optionalSecretsOf } from './referencesField.ts';
@@ -64,5 +64,16 @@ export function readSecrets({ list }: Value, part: OpenPart): Advice {
     return 'Write a list of names, such as [API_KEY]. selfman secrets set gives them their values.';
 
   part.secrets = list;
+  return undefined;
+}
+
+export function readBuildSecrets({ list }: Value, file: Open<Pick<AppPlan, 'buildSecrets'>>): Advice {
+  if (!list?.every((name) => variablePattern.test(name)))
+    return 'Write a list of names, such as [NPM_TOKEN]. selfman secrets set gives them their values.';
+
+  const reserved = list.find(isReservedSecret);
+  if (reserved !== undefined) return `No build gets ${reserved}. Use a secret with another name.`;
+
+  if (list.length > 0) file.buildSecrets = list;
   return undefined;
 }

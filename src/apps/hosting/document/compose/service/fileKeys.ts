@@ -1,3 +1,4 @@
+import { secretNameOfId } from '../../../index.ts';
 import { refuse } from '../model/findings.ts';
 import { checkKeys, type Keys } from '../model/keys.ts';
 import { locationOf, privateFileOf } from '../model/localFiles.ts';
@@ -32,12 +33,7 @@ function readFiles(list: Setting, folder: string, draft: Draft): void {
 }
 
 function addFile(entry: Setting, target: string, draft: Draft): void {
-  const name = textOf(at(entry, 'source') ?? entry);
-  const declared =
-    at(draft.model, entry.key, name) ??
-    refuse(entry, `${name} is not defined. Add it to the ${entry.key} at the top level.`);
-  checkKeys(declared, declarationKeys, draft.findings);
-
+  const declared = declarationOf(entry, draft);
   const file = at(declared, 'file');
   const mode = at(entry, 'mode');
   if (file && entry.key === 'configs' && locationOf(file, draft.project).kind !== 'missing')
@@ -46,7 +42,17 @@ function addFile(entry: Setting, target: string, draft: Draft): void {
     addText(draft, target, at(declared, 'content') ?? privateContentOf(declared, draft), mode ? modeOf(mode) : 0o444);
 }
 
-function privateContentOf(declared: Setting, { project, variables }: Draft): Setting {
+/** Returns the secret or config at the top level that an entry of a list names. */
+export function declarationOf(entry: Setting, { model, findings }: Draft): Setting {
+  const name = textOf(at(entry, 'source') ?? entry);
+  const declared =
+    at(model, entry.key, name) ?? refuse(entry, `${name} is not defined. Add it to the ${entry.key} at the top level.`);
+  checkKeys(declared, declarationKeys, findings);
+
+  return declared;
+}
+
+export function privateContentOf(declared: Setting, { project, variables }: Draft): Setting {
   const file = at(declared, 'file');
   if (file !== undefined) return { ...declared, text: privateFileOf(file, project, true).text, isPrivate: true };
 
@@ -62,5 +68,5 @@ function variableOf(declared: Setting): string {
   if (variable !== undefined) return textOf(variable);
   if (at(declared, 'external') === undefined) invalid(declared, 'Add file, environment or content.');
 
-  return (at(declared, 'name')?.text ?? declared.key).replaceAll(/\W/g, '_');
+  return secretNameOfId(at(declared, 'name')?.text ?? declared.key);
 }

@@ -6,15 +6,16 @@ import { refuse } from '../model/findings.ts';
 import { checkKeys, type Keys } from '../model/keys.ts';
 import { fileOf, locationOf } from '../model/localFiles.ts';
 import { at, membersOf, type Setting } from '../model/setting.ts';
-import { checked, entriesOf, invalid, textOf } from '../model/values.ts';
+import { checked, entriesOf, invalid, itemsOf, textOf } from '../model/values.ts';
 import type { Draft } from './draft.ts';
+import { declarationOf, privateContentOf } from './fileKeys.ts';
 import { withValue } from './processKeys.ts';
 
 const buildKeys: Keys = {
-  honoured: 'context dockerfile dockerfile_inline args target',
+  honoured: 'context dockerfile dockerfile_inline args secrets target',
   ignored: 'cache_from cache_to labels no_cache no_cache_filter platforms provenance pull sbom shm_size tags ulimits',
   refused: {
-    'a build gets only its context and its args': 'additional_contexts secrets ssh extra_hosts',
+    'a build gets only its context, its args and its secrets': 'additional_contexts ssh extra_hosts',
     'a build is isolated from its host': 'entitlements isolation network privileged',
   },
 };
@@ -61,6 +62,7 @@ function readBuild(build: Setting, draft: Draft): void {
   const file = inline ? { path: undefined, text: textOf(inline) } : fileOf({ ...named, folder: context }, project);
   const given = entriesOf(at(build, 'args')).flatMap((one) => withValue(one, draft) ?? []);
   const args = Object.fromEntries(given.map((one) => [one.key, templates.of(one, `args ${one.key}`)]));
+  const secrets = findings.each(itemsOf(at(build, 'secrets')), (entry) => secretOf(entry, draft));
   const target = at(build, 'target');
 
   const source = {
@@ -69,8 +71,20 @@ function readBuild(build: Setting, draft: Draft): void {
     dockerfile: file.text,
     args,
     target: (target && textOf(target)) || undefined,
+    ...(secrets.length > 0 && { secrets: Object.fromEntries(secrets.map(({ id, template }) => [id, template])) }),
   };
-  const advice = `Use a Dockerfile of at most ${textLengthMax} characters, at most ${entriesMax} args, and the name of a stage.`;
+  const advice = `Use a Dockerfile of at most ${textLengthMax} characters, at most ${entriesMax} args and as many secrets, and the name of a stage.`;
   container.source = checked(build, imageSourceSchema, source, advice);
   project.addContext(context, file.path);
+}
+
+/** Returns the id of a mount, and its template. As with Docker, only the mount itself sets an owner and a mode. */
+function secretOf(entry: Setting, draft: Draft): { readonly id: string; readonly template: string } {
+  if (entry.entries) checkKeys(entry, { honoured: 'source target', ignored: 'uid gid mode' }, draft.findings);
+
+  const id = textOf(at(entry, 'target') ?? at(entry, 'source') ?? entry);
+  const declared = declarationOf(entry, draft);
+  const content = at(declared, 'content') ?? privateContentOf(declared, draft);
+
+  return { id, template: draft.templates.of({ ...content, isPrivate: true }, `build secret ${id}`, textLengthMax) };
 }

@@ -2,7 +2,8 @@ import type { Variables } from './expansion.ts';
 
 const proxyPattern = /^(https?|ftp|all|no)_proxy$/i;
 /** These would change how the shell or `buildah` works. */
-const reservedPattern = /^(PATH|HOME|TMPDIR|PWD|IFS|GODEBUG|(LD|XDG|_?BUILDAH|_?CONTAINERS|STORAGE)_.*)$/;
+const reservedPattern =
+  /^(PATH|HOME|TMPDIR|PWD|IFS|GODEBUG|(LD|XDG|_?BUILDAH|_?CONTAINERS|STORAGE|SELFMAN_SECRET)_.*)$/;
 
 /** Whether an argument can reach `buildah` as a variable. The others are written into the Dockerfile. */
 export function canPassAsVariable(name: string): boolean {

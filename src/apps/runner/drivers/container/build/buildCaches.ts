@@ -51,7 +51,10 @@ export class BuildCaches {
         ? idleMs > cacheIdleMsMax
         : this.#apps.includes(name) || idleMs > unclaimedMs;
 
-      if (isUnused && !this.#queues.has(name)) void remove(folder);
+      // After a crash it may hold the secrets of a step.
+      const isBroken = !name.startsWith(removedName) && !existsSync(join(folder, intactName));
+
+      if ((isUnused || isBroken) && !this.#queues.has(name)) void remove(folder);
     }
 
     this.#apps = apps;

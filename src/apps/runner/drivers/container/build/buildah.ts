@@ -1,7 +1,7 @@
 import { chmodSync, lchownSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { shellWord } from '../../../../../foundation/base/index.ts';
-import { containerRoot } from '../../../machine/index.ts';
+import { containerRoot, SecretMask } from '../../../machine/index.ts';
 import { type ImageWork, jailHomeOf, startInJail, supervise } from '../images/imageWork.ts';
 import { PrivateNetwork, resolverSettings } from '../network/privateNetwork.ts';
 import { systemCallFilter } from '../systemCalls.ts';
@@ -46,6 +46,10 @@ export async function runBuildah(work: ImageWork, request: BuildahRequest): Prom
   const passed = Object.fromEntries([...request.given].filter(([name]) => canPassAsVariable(name)));
   writeInputs(work.scratch, request.dockerfile, scriptOf(work, request, Object.keys(passed)));
 
+  const { secrets } = request.dockerfile;
+  const mask = new SecretMask(secrets.values);
+  const secretVariables = Object.fromEntries(secrets.files.map((content, id) => [secretVariableOf(id), content]));
+
   const network = new PrivateNetwork();
   const output = new BuildOutput(work.say);
   const places = {
@@ -60,22 +64,40 @@ export async function runBuildah(work: ImageWork, request: BuildahRequest): Prom
         target: `/etc/${name}`,
       })),
     ],
-    env: { ...proxyVariables(), ...passed },
+    env: { ...proxyVariables(), ...passed, ...secretVariables },
   };
 
   try {
     await network.open();
     await supervise(work, (print) =>
       startInJail(work, 'exec unshare --mount /bin/sh -e build.sh 2>&1 9<&-', places, (chunk, isError) => {
-        output.add(chunk);
-        return print(chunk, isError);
+        const masked = mask.add(chunk);
+        output.add(masked);
+        return print(masked, isError);
       }),
     );
   } finally {
     network.close();
+    if (secrets.files.length > 0) await removeSecretCopies(work, request.storage);
   }
 
   return join(jailHomeOf(work), 'image');
+}
+
+function secretVariableOf(id: number): string {
+  return `SELFMAN_SECRET_${id}`;
+}
+
+/**
+ * BUILD-1: newer versions of `buildah` copy a secret to their temporary folder during a step, and leave it there if they
+ * are killed. The build can write that folder, so it is cleaned in a jail too, also after a cancellation.
+ */
+function removeSecretCopies(work: ImageWork, storage: string): Promise<void> {
+  const command = `for file in ${cache}/tmp/buildah*; do [ ! -f "$file" ] || rm -f "$file"; done`;
+  const mounts = [{ source: storage, target: cache }];
+  const { signal } = new AbortController();
+
+  return supervise({ scratch: work.scratch, signal }, (print) => startInJail(work, command, { mounts }, print));
 }
 
 function scriptOf({ scratch }: ImageWork, request: BuildahRequest, argumentNames: readonly string[]): string {
@@ -99,6 +121,7 @@ function scriptOf({ scratch }: ImageWork, request: BuildahRequest, argumentNames
     ...(request.platform === undefined ? [] : [`--platform=${request.platform}`]),
     // The values come from variables, because every user can read a command line.
     ...argumentNames.map((name) => `--build-arg=${name}`),
+    ...request.dockerfile.secrets.files.map((_, id) => `--secret=id=${id},env=${secretVariableOf(id)}`),
   ];
 
   return [

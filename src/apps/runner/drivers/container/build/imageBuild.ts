@@ -26,6 +26,7 @@ export async function buildImage(work: ImageWork, request: BuildRequest, cache: 
   const bases = new BaseImages(work, request, cache.bases);
   const dockerfile = await translate(source.dockerfile, source.target, {
     given,
+    secrets: { app: request.app, values: source.secrets ?? {} },
     buildah: await readBuildahTraits(),
     hasMatch: (pattern) => hasMatchInContext(context, pattern),
     predefined: platformArguments(native, platform ?? native),

@@ -9,3 +9,5 @@ export const expandedLengthMax = 1024 * 1024;
 /** Longer lines of output are broken, and further output of a build is dropped. */
 export const lineLengthMax = 4_096;
 export const outputLengthMax = 8 * 1024 * 1024;
+/** The different secrets that one Dockerfile mounts, as files or as variables. */
+export const secretMountsMax = 100;

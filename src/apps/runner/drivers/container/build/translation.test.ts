@@ -4,15 +4,17 @@ import { expect, test } from 'vitest';
 import { platformArguments } from './buildArguments.ts';
 import { expandWord, quoteWord } from './expansion.ts';
 import { parseDockerfile, wordsOf } from './instructions.ts';
+import { SecretMounts } from './secretMounts.ts';
 import { translate } from './translation.ts';
 
 const awkward = fc.string({ unit: fc.constantFrom(...'ab0c "\'\\$`{}#%<\t', '<<', 'ü') });
 
-async function translated(dockerfile: string, { target = '', given = {}, hash = '' } = {}) {
+async function translated(dockerfile: string, { target = '', given = {}, hash = '', values = {} } = {}) {
   const pulled: string[] = [];
   const { text, files } = await translate(dockerfile, target, {
     given: new Map<string, string>(Object.entries(given)),
     predefined: platformArguments('linux/amd64', 'linux/arm/v7'),
+    secrets: { app: 'shop', values },
     buildah: { deletesTargets: false },
     hasMatch: (pattern) => pattern === 'a*',
     hashOf: async () => hash,
@@ -119,4 +121,43 @@ test('a shell gets each here-document unchanged', async () => {
     expect(execFileSync('/bin/sh', ['-c', lines[1]!.slice('RUN '.length)], { encoding: 'utf8' })).toBe(text);
   });
   await fc.assert(property, { seed: 1, numRuns: 50 });
+});
+
+test('BUILD-1: the steps name no secret, and their cache key only changes when one gets its first value', async () => {
+  const dockerfile = 'FROM a\nRUN --mount=type=secret,id=a-b,env=X,target=key,uid=7 make';
+  const linesWith = async (values: object) => (await translated(dockerfile, { values })).lines.slice(1);
+
+  expect(await linesWith({ other: 'one' })).toEqual(['RUN make']);
+  expect(await linesWith({ a_b: 'one' })).toEqual(await linesWith({ 'a-b': 'two' }));
+  expect(await linesWith({ a_b: 'one' })).toEqual([
+    expect.stringContaining('ARG CACHE_KEY_'),
+    'RUN --mount=type=secret,id=0,uid=7,target=/srv/key --mount=type=secret,id=1,mode=0444,target=/.selfman-secret-X . /.selfman-secret-X; make',
+  ]);
+});
+
+test.each([
+  ['id=npm-token,required', 'the required secret npm-token has no value. Run: selfman secrets set shop npm_token'],
+  ['target=/root/key,required=true', 'the required secret key has no value'],
+  ['id=constructor,required=1', 'the required secret constructor has no value'],
+  ['env=X', 'the mount of a secret needs an id or a target'],
+  ['id=a,env=X;Y', 'the mount of a secret has an invalid env'],
+  ['id=a,mode=9', 'the mount of a secret has an invalid mode'],
+  ['id=a,from=b', 'the mount of a secret has no option from'],
+])('the secret mount %s is refused with its line', async (options, problem) => {
+  await expect(translated(`FROM a\nRUN --mount=type=secret,${options} true`)).rejects.toThrow(
+    `line 2 of the Dockerfile: ${problem}`,
+  );
+});
+
+test('any value reaches the variable of a step unchanged', () => {
+  fc.assert(
+    fc.property(fc.array(awkward, { minLength: 1, maxLength: 3 }), (lines) => {
+      const value = `${lines.join('\n')}\n`;
+      const mounts = new SecretMounts({ app: 'shop', values: { key: value } });
+      mounts.use(new Map(Object.entries({ id: 'key', env: 'X' })));
+
+      expect(String(execFileSync('sh', ['-c', `${mounts.files[0]}printenv X`]))).toBe(`${value}\n`);
+    }),
+    { seed: 1, numRuns: 50 },
+  );
 });

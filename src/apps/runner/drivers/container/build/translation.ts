@@ -9,6 +9,7 @@ import { HereDocuments } from './hereDocuments.ts';
 import { type Instruction, parseDockerfile, splitPair, wordsOf } from './instructions.ts';
 import { MountLinks } from './mountLinks.ts';
 import { PatternArguments } from './patternArguments.ts';
+import { afterScripts, type BuildSecrets, type MountedSecrets, SecretMounts, type SecretUse } from './secretMounts.ts';
 import { type Base, StageScope } from './stageScope.ts';
 
 export interface TranslationHost {
@@ -16,6 +17,7 @@ export interface TranslationHost {
   readonly given: Variables;
   /** From `platformArguments`. */
   readonly predefined: Variables;
+  readonly secrets: BuildSecrets;
   readonly buildah: BuildahTraits;
   pull(reference: string, platform: string | undefined): Promise<Base>;
   /** Whether a pattern names any file of the context. */
@@ -28,6 +30,7 @@ export interface Translated {
   readonly text: string;
   /** The files of here-documents, by their paths. */
   readonly files: ReadonlyMap<string, string>;
+  readonly secrets: MountedSecrets;
 }
 
 interface Stage {
@@ -41,7 +44,11 @@ interface StepNeeds {
   /** The inputs of the step that `buildah` does not compare with its cache. */
   readonly inputs: string[];
   readonly links: MountLinks;
+  /** The paths of the mounted scripts that give it secrets as variables. */
+  readonly scripts: string[];
 }
+
+type MountOptions = Map<string, string | undefined>;
 
 const scratch: Base = { name: 'scratch', environment: new Map(), folder: '/' };
 /** `buildah` refuses these, and they do not change the files of an image. */
@@ -64,12 +71,14 @@ export async function translate(text: string, target: string | undefined, host: 
   return {
     text: [`# escape=${continuation}`, ...translation.lines, ''].join('\n'),
     files: translation.documents.files,
+    secrets: translation.secrets,
   };
 }
 
 class Translation {
   readonly lines: string[] = [];
   readonly documents = new HereDocuments();
+  readonly secrets: SecretMounts;
   readonly #host: TranslationHost;
   readonly #stages: Stage[] = [];
   readonly #global: StageScope;
@@ -78,6 +87,7 @@ class Translation {
 
   constructor(instructions: readonly Instruction[], host: TranslationHost) {
     this.#host = host;
+    this.secrets = new SecretMounts(host.secrets);
     this.#global = new StageScope('', { ...scratch, declared: host.predefined });
 
     for (const instruction of instructions) {
@@ -161,14 +171,14 @@ class Translation {
     scope.follow(step);
 
     const flags: string[] = [];
-    const needs: StepNeeds = { inputs: [], links: new MountLinks() };
+    const needs: StepNeeds = { inputs: [], links: new MountLinks(), scripts: [] };
     for (const flag of step.flags) flags.push(...(await this.#flagsFor(flag, step, scope, needs)));
 
     const lines = this.documents
       .rewrite({ ...step, flags }, scope.variables)
       .flatMap((one) => withoutEmptySources(one, scope.variables, this.#host.hasMatch))
       .map((one) => (expandedKeywords.includes(one.keyword) ? { ...one, rest: patterns.rewrite(one.rest) } : one))
-      .map((one) => [one.keyword, ...one.flags, one.rest].join(' '));
+      .map((one) => [one.keyword, ...one.flags, afterScripts(one.rest, needs.scripts)].join(' '));
 
     return needs.links.around([...cacheKeyLines(needs.inputs), ...patterns.lines, ...lines], scope.user);
   }
@@ -188,29 +198,68 @@ class Translation {
 
     if (droppedFlags.includes(name)) return [];
     if (name === '--from') return [`--from=${(await this.#sourceOf(step, value)).name}`];
-    if (name === '--mount' && isOptionalSecret(value)) return [];
-    if (name === '--mount') return [`--mount=${await this.#mountFor(value, step, scope, needs)}`];
+    if (name === '--mount') {
+      const options = mountOptionsIn(value);
+      const isSecret = options.get('type') === 'secret';
+      const mounts = isSecret
+        ? this.#secretMountsFor(options, step, scope, needs)
+        : [await this.#mountFor(options, step, scope, needs)];
+
+      return mounts.map((mount) => `--mount=${mount}`);
+    }
+
     if (name !== '--chown' && name !== '--chmod') return [flag];
 
     needs.inputs.push(name, value);
     return [`${name}=${value}`];
   }
 
+  /** As with Docker, a cached step stays valid when the value changes. It runs again when a secret gets its first one. */
+  #secretMountsFor(
+    options: MountOptions,
+    step: Instruction,
+    { folder }: StageScope,
+    needs: StepNeeds,
+  ): readonly string[] {
+    const { file, script } = this.#useSecret(options, step);
+    const mounts: string[] = [];
+
+    if (file !== undefined) mounts.push(`${file.options},target=${this.#targetFor(file.target, folder, needs.links)}`);
+
+    if (script !== undefined) {
+      mounts.push(`${script.options},target=${script.target}`);
+      needs.scripts.push(script.target);
+    }
+
+    if (mounts.length > 0) needs.inputs.push(JSON.stringify([...options]));
+    return mounts;
+  }
+
+  #useSecret(options: MountOptions, step: Instruction): SecretUse {
+    try {
+      return this.secrets.use(options);
+    } catch (error) {
+      throw errorAt(step, (error as Error).message);
+    }
+  }
+
+  #targetFor(target: string, folder: string, links: MountLinks): string {
+    const path = posix.resolve('/', folder, target);
+
+    return this.#host.buildah.deletesTargets ? links.add(path) : path;
+  }
+
   async #mountFor(
-    text: string,
+    options: MountOptions,
     step: Instruction,
     { folder }: StageScope,
     { inputs, links }: StepNeeds,
   ): Promise<string> {
-    const options = new Map<string, string | undefined>([['type', 'bind']]);
-    for (const [name, value] of text.split(',').map(splitPair)) options.set(mountAliases.get(name) ?? name, value);
-
     // The steps of an application never run at the same time.
     options.delete('sharing');
 
     const target = options.get('target');
-    const path = target && posix.resolve('/', folder, target);
-    if (path) options.set('target', this.#host.buildah.deletesTargets ? links.add(path) : path);
+    if (target) options.set('target', this.#targetFor(target, folder, links));
 
     // With any other flag, older versions forget that this is the default.
     if (options.get('type') === 'bind' && !options.has('rw') && !options.has('ro')) options.set('ro', undefined);
@@ -230,10 +279,11 @@ class Translation {
   }
 }
 
-/** A build has no secrets, and older versions refuse some options of their mounts. */
-function isOptionalSecret(mount: string): boolean {
-  const options = mount.split(',');
-  return options.includes('type=secret') && !options.some((option) => /^required(=true)?$/.test(option));
+function mountOptionsIn(mount: string): MountOptions {
+  const options: MountOptions = new Map([['type', 'bind']]);
+  for (const [name, value] of mount.split(',').map(splitPair)) options.set(mountAliases.get(name) ?? name, value);
+
+  return options;
 }
 
 function stageCalled(name: string, stages: readonly Stage[]): Stage | undefined {

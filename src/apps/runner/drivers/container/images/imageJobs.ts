@@ -13,7 +13,7 @@ import type { ImageWork } from './imageWork.ts';
 export interface ImageJob extends PullRequest {
   readonly kind: 'image';
   readonly id: string;
-  /** The arguments of a build are expanded. */
+  /** The arguments of a build are expanded, and its secrets have their values. */
   readonly source: ImageSource;
   /** The path of the uploaded archive, or for a build that of the packed release. The job may take the file. */
   readonly file: string | undefined;
