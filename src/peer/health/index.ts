@@ -17,6 +17,7 @@ export type {
   StoredObservation,
 } from './observation.ts';
 export { emptySources, unknownSources } from './observation.ts';
+export { headlineOf, type Problem, problemsOf } from './problems.ts';
 export { kindOf } from './row.ts';
 export { nameOfDistribution } from './rows/aging.ts';
 export { backupWarning } from './rows/backups.ts';

@@ -34,7 +34,7 @@ export const cellRows: readonly Row[] = [
     nextStep: 'If it lasts, check the disks and the links of its members.',
     source: 'status',
     *find(status) {
-      const cells = allCells(status).filter((cell) => cell.leader === '' && cell.survivesFailuresNow >= 0);
+      const cells = cellsWithoutLeader(status);
       if (cells.length > 0) yield { cause: `Cell ${cells[0]!.cell} has no leader.${othersLike(cells)}` };
     },
   }),
@@ -47,7 +47,7 @@ export const cellRows: readonly Row[] = [
     nextStep: 'Start the missing peers, or add a peer. Copies are made by themselves.',
     source: 'status',
     *find(status) {
-      const cells = allCells(status).filter((cell) => lackOf(cell) !== undefined && !needsNewPeer(cell, status));
+      const cells = cellsLackingCopies(status);
       if (cells.length > 0) yield { cause: `Cell ${cells[0]!.cell} ${lackOf(cells[0]!)}.${othersLike(cells)}` };
     },
   }),
@@ -172,6 +172,14 @@ export const cellRows: readonly Row[] = [
     },
   }),
 ];
+
+export function cellsWithoutLeader(status: StatusReport): readonly CellReport[] {
+  return allCells(status).filter((cell) => cell.leader === '' && cell.survivesFailuresNow >= 0);
+}
+
+export function cellsLackingCopies(status: StatusReport): readonly CellReport[] {
+  return allCells(status).filter((cell) => lackOf(cell) !== undefined && !needsNewPeer(cell, status));
+}
 
 /** Returns what a cell lacks, worded to follow its name. */
 function lackOf({ members, learners, replicas, survivesFailuresNow, repairs }: CellReport): string | undefined {

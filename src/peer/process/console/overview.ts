@@ -1,5 +1,5 @@
-import { findingOf, type OverviewReport } from '../../../management/httpApi/index.ts';
-import { assess, type Observation } from '../../health/index.ts';
+import { type Finding, findingOf, type OverviewReport } from '../../../management/httpApi/index.ts';
+import { assess, headlineOf, type Observation, type Problem, problemsOf } from '../../health/index.ts';
 import type { PeerServices } from '../http/index.ts';
 import { findingsMax, overviewRestFactor, overviewRestMsMax } from './limits.ts';
 import { overviewApps } from './overviewApps.ts';
@@ -50,19 +50,36 @@ function storeBackupMs({ status, repository }: Observation): number | undefined 
   return times.filter((ms) => ms !== undefined).sort((a, b) => b - a)[0];
 }
 
-function overviewOf(observation: Observation): OverviewReport {
-  const { status, peers, apps } = observation;
-  const { severity, text, conditions } = assess(observation);
+function findingOfProblem({ condition, consequences }: Problem): Finding {
+  const own = findingOf(condition);
+  if (consequences.length === 0) return own;
 
-  const findings = conditions.slice(0, findingsMax).map(findingOf);
-  const more = conditions.length - findingsMax;
-  if (more > 0) findings.push({ severity: 'warn', text: `And ${more} more. selfman status lists them.` });
+  const findings = consequences.map(findingOf);
+  const isBad = findings.some(({ severity }) => severity === 'bad');
+  return { ...own, severity: isBad ? 'bad' : own.severity, consequences: shortened(findings) };
+}
+
+function shortened(findings: readonly Finding[]): readonly Finding[] {
+  const more = findings.length - findingsMax;
+  if (more <= 0) return findings;
+
+  return [
+    ...findings.slice(0, findingsMax),
+    { severity: 'warn', text: `And ${more} more. selfman status lists them.` },
+  ];
+}
+
+export function overviewOf(observation: Observation): OverviewReport {
+  const { status, peers, apps } = observation;
+  const health = assess(observation);
+  const { conditions } = health;
+  const problems = problemsOf(conditions, observation);
 
   return {
     self: status.self.name,
     version: status.version,
-    health: { severity, text },
-    findings,
+    health: headlineOf(health, problems, observation),
+    findings: shortened(problems.map(findingOfProblem)),
     apps: apps && overviewApps(apps, conditions, storeBackupMs(observation)),
     peers: overviewPeers(status, peers, conditions),
     backups: status.backups,
