@@ -169,7 +169,8 @@ test('a deployment after a removal has its secrets, runs its own release command
 });
 
 test('the peers keep the images of a removed application', async () => {
-  const { removal, read } = await liveApp('box', { container: { image: { digest: 'sha256:ab' }, mounts: [] } });
+  const container = { source: { kind: 'registry', reference: 'box' }, image: { digest: 'sha256:ab' }, mounts: [] };
+  const { removal, read } = await liveApp('box', { container });
   await removal.remove('box', 'ann');
 
   expect(wantedImagesOf([await read()], 'a', [])).toMatchObject([{ digest: 'sha256:ab', isOfRemovedApp: true }]);
