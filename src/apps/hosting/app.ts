@@ -1,4 +1,4 @@
-import type { Commit, Remembered } from '../../management/httpApi/index.ts';
+import type { Commit, ReleaseCause, Remembered } from '../../management/httpApi/index.ts';
 import type { Claim } from './domains/owners.ts';
 import { type Guard, isHeldBack } from './points/guard.ts';
 import { type Count, hasInstances, type StoredService } from './service/index.ts';
@@ -50,6 +50,11 @@ export interface Release extends AppPlan {
   readonly secrets: Readonly<Record<string, string>>;
   /** The secrets whose change has made it. Missing for a deployment, and if an older peer has made it. */
   readonly changedSecrets?: readonly string[] | undefined;
+  /** Its requester, and why it was made. Missing if an older peer has made it. */
+  readonly by?: string | undefined;
+  readonly cause?: ReleaseCause | undefined;
+  /** Why its last rollout has failed. */
+  readonly failure?: string | undefined;
   /** All its instances were ready once. */
   readonly wasLive: boolean;
   /** The release that was live when it was deployed. Missing if an older peer has made it. */

@@ -60,6 +60,11 @@ export interface AppReport {
     readonly commit?: Commit | undefined;
     /** The secrets whose change has made it. */
     readonly changedSecrets?: readonly string[] | undefined;
+    /** Its requester, and why it was made. Missing if an older peer has made it. */
+    readonly by?: string | undefined;
+    readonly cause?: ReleaseCause | undefined;
+    /** Why its last rollout has failed, if it was never live. */
+    readonly failure?: string | undefined;
   }[];
   /** The end of a preview, in milliseconds since 1970. */
   readonly expiresMs?: number | undefined;
@@ -181,6 +186,28 @@ export interface AppReport {
   }[];
 }
 
+/** `secrets` and `domains`: it differs from an earlier release only in those. `copy`: of another application. */
+export type ReleaseCause = 'deployment' | 'secrets' | 'domains' | 'update' | 'database-upgrade' | 'copy';
+
+/** The name of a variable, without its value. */
+export interface VariableReport {
+  readonly name: string;
+  /**
+   * `generated`: a secret with a random value. `file`: the file of the application has the value. `local`: the
+   * deployment has read it from `localSource`, which overrides a secret. `unset`: the file reads it, and it has no value.
+   */
+  readonly source: 'secret' | 'generated' | 'file' | 'local' | 'unset';
+  /** Such as `.env` or `the shell`. */
+  readonly localSource?: string | undefined;
+  /** The application has a secret with this name. */
+  readonly hasSecret: boolean;
+  readonly isUsed: boolean;
+  /** The secret has changed since the live release, so the next one gets another value or none. */
+  readonly isPending: boolean;
+  /** The services and jobs that are known to get it. */
+  readonly users: readonly string[];
+}
+
 /** The state of the git repository from which a release was deployed. */
 export interface Commit {
   readonly hash: string;
@@ -235,6 +262,8 @@ export interface AppSetup {
   readonly format?: 'compose' | 'other' | 'none';
   /** The variables that have a value from the shell or from a file in its live release. */
   readonly localVariables?: readonly { readonly name: string; readonly isOfEnvFile: boolean }[];
+  /** All variables and secrets of its current release, by name. Missing from older peers. */
+  readonly variables?: readonly VariableReport[];
 }
 
 /** A secret that was just set, and that `deploy` has read from the shell or from a file instead. */

@@ -26,9 +26,11 @@ export type {
   GivenDomain,
   LogReport,
   OverriddenSecret,
+  ReleaseCause,
   Remembered,
   RemovedAppReport,
   TunnelReport,
+  VariableReport,
 } from './apps.ts';
 export {
   deafAddressesOf,

@@ -29,6 +29,8 @@ export interface OverviewReport {
 export interface OverviewApp {
   readonly name: string;
   readonly release: number;
+  /** Its data has no backups, on purpose. */
+  readonly isPreview?: true;
   readonly state: Finding;
   /** The numbers of instances over all its services. */
   readonly ready: number;

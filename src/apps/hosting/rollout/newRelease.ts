@@ -8,6 +8,8 @@ import { withAllSecrets } from '../variables.ts';
 /** The content of a new release. `isPrepared`: its prepare command has succeeded with the same files and secrets. */
 export type ReleaseContent = Omit<Release, 'number' | 'atMs' | 'wasLive'> & { readonly isPrepared?: boolean };
 
+type ReleaseOrigin = Pick<Rollout, 'by' | 'includes' | 'guard' | 'migrationMsMax'> & Pick<Release, 'cause'>;
+
 /**
  * The application with a new release, which replaces the one that serves. A stopped application stays stopped.
  * `running`: the releases of its unfinished runs and its restore points, which must stay.
@@ -16,7 +18,7 @@ export function withRelease(
   app: App,
   { isPrepared, ...content }: ReleaseContent,
   nowMs: number,
-  origin: Pick<Rollout, 'by' | 'includes' | 'guard' | 'migrationMsMax'> = {},
+  { cause, ...origin }: ReleaseOrigin = {},
   running: readonly number[] = [],
 ): App {
   const number = Math.max(0, ...app.releases.map((release) => release.number)) + 1;
@@ -26,6 +28,9 @@ export function withRelease(
     atMs: nowMs,
     wasLive: false,
     replaces: app.live,
+    by: origin.by,
+    cause,
+    failure: undefined,
   };
   const phase =
     content.prepare !== '' && !isPrepared ? 'preparing' : canHaveCanary(app, content) ? 'first' : 'replacing';

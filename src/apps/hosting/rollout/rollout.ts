@@ -86,8 +86,11 @@ function enter(app: App, rollout: Rollout, phase: RolloutPhase, sinceMs: number,
  * Rolls back to the release before. Without one, the new one stays, but its prepare command is not repeated. `ready`: its
  * services that work.
  */
-export function withEndedRollout(app: App, reason: string, wallMs: number, ready: readonly string[] = []): App {
-  const rollout = app.rollout!;
+export function withEndedRollout(before: App, reason: string, wallMs: number, ready: readonly string[] = []): App {
+  const rollout = before.rollout!;
+  const releases = before.releases.map((one) => (one.number === rollout.to ? { ...one, failure: reason } : one));
+  const app = { ...before, releases };
+
   if (app.live !== 0) return afterFailure(enter(app, rollout, 'back', wallMs, reason), ready, wallMs);
   return enter(app, { ...rollout, isUnprepared: isUnprepared(rollout) }, 'failing', wallMs, reason);
 }

@@ -13,6 +13,7 @@ export function overviewApps(
   const all = apps.map((app) => ({
     name: app.name,
     release: app.release,
+    ...(app.expiresMs !== undefined && { isPreview: true as const }),
     state: shortStateOf(app, conditions),
     ready: app.instances.filter(({ state }) => state === 'ready').length,
     wanted: app.services.reduce((sum, service) => sum + service.wanted, 0),

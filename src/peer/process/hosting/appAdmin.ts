@@ -100,8 +100,8 @@ interface ReleaseRequest {
   readonly turn?: string | undefined;
   /** It may name new domains. */
   readonly hasDomains: boolean;
-  /** It has new files, and starts an application that an operator has stopped. */
-  readonly isDeployment?: true;
+  /** A `deployment` has new files, and starts an application that an operator has stopped. */
+  readonly cause: NonNullable<Release['cause']>;
   /** Changes the application first. */
   prepare?(app: App): App;
   /** Returns undefined if no release is needed. */
@@ -177,7 +177,7 @@ export class AppAdmin {
       by,
       turn,
       hasDomains: addressesIn(plan).length > 0,
-      isDeployment: true,
+      cause: 'deployment',
       make: contentFor,
     } as const;
     const released = await this.#release(name, request);
@@ -258,7 +258,8 @@ export class AppAdmin {
 
   /** Adds a release, and begins to replace the one that serves. Returns the application if it has got one. */
   async #release(name: string, request: ReleaseRequest): Promise<Result<App | undefined, string>> {
-    const { by, turn, hasDomains, isDeployment, prepare = (app) => app, make } = request;
+    const { by, turn, hasDomains, cause, prepare = (app) => app, make } = request;
+    const isDeployment = cause === 'deployment';
     const allowsPoints = await this.#allowsPoints();
     let dropped: readonly string[] | undefined;
 
@@ -271,7 +272,7 @@ export class AppAdmin {
       const problem = addressProblem(name, content, all) ?? releaseProblemOf(state, turn);
       if (problem !== undefined) throw new Error(problem);
 
-      const origin = { by, includes: isDeployment ? undefined : unfinishedReleasesOf(app) };
+      const origin = { by, cause, includes: isDeployment ? undefined : unfinishedReleasesOf(app) };
       const next = withNextRelease({ ...state, app }, { content, origin, allowsPoints }, this.#seal);
       const files = new Set(next.releases.map((release) => release.files));
       dropped = keptReleasesOf(app)
@@ -416,7 +417,7 @@ export class AppAdmin {
       return content;
     };
 
-    const released = await this.#release(name, { by, hasDomains: true, make });
+    const released = await this.#release(name, { by, cause: 'domains', hasDomains: true, make });
     if (!released.ok) return released;
 
     return success(released.value ? { ...releaseIn(released.value), ...(dropped.length > 0 && { dropped }) } : {});
@@ -497,7 +498,7 @@ export class AppAdmin {
     let isRemoved = false;
     let changedSecrets: readonly string[] = [];
     const prepare = (app: App): App => this.#withSecrets(app, values, isAdmin);
-    const released = await this.#release(name, { by, turn, hasDomains: false, prepare, make });
+    const released = await this.#release(name, { by, turn, cause: 'secrets', hasDomains: false, prepare, make });
     if (!released.ok) return released;
     if (released.value === undefined) return success(isRemoved ? { isRestorable: true } : {});
 

@@ -150,15 +150,10 @@ function rolloutReport(app: App, rollout: Rollout): NonNullable<AppReport['rollo
   };
 }
 
-function releaseReport({
-  number,
-  atMs,
-  wasLive,
-  replaces,
-  commit,
-  changedSecrets,
-}: App['releases'][number]): AppReport['releases'][number] {
-  return { number, atMs, wasLive, replaces, commit, changedSecrets };
+function releaseReport(release: App['releases'][number]): AppReport['releases'][number] {
+  const { number, atMs, wasLive, replaces, commit, changedSecrets, by, cause, failure } = release;
+
+  return { number, atMs, wasLive, replaces, commit, changedSecrets, by, cause, failure: wasLive ? undefined : failure };
 }
 
 function previewReport({ expiresMs, dataFrom, awaitsData, areJobsHeld, isRehearsal }: App): Partial<AppReport> {

@@ -7,6 +7,7 @@ import { setupOf } from './appSetup.ts';
 const releases = [web, { ...web, container: { hasOnlyOwnVariables: true } }].map((service, at) => ({
   number: at + 1,
   services: [service],
+  jobs: [],
   secrets: {},
 }));
 

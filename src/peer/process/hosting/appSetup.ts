@@ -12,7 +12,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import type { AppSetup, Remembered } from '../../../management/httpApi/index.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
-import { localVariablesOf } from './releaseVariables.ts';
+import { localVariablesOf, variableReportsOf } from './releaseVariables.ts';
 
 /** `baseDomain`: that of the policy. */
 export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSeal): AppSetup {
@@ -41,6 +41,7 @@ export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSe
     liveDomains,
     takesSecrets: true,
     localVariables,
+    variables: variableReportsOf(app, seal),
     format,
   };
 }

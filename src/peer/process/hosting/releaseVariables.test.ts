@@ -33,11 +33,13 @@ function read(compose: string, env: string, setup = { secrets: [] }) {
 }
 
 /** Deploys a Compose file, and returns the operations on its application. */
-async function deployed(compose: string, env: string) {
+async function deployed(compose: string, env: string, secrets = {}) {
   const store = new AppStore(records.records, async () => (await records.state()).view);
   const admin = new AppAdmin(store, seal, () => undefined);
   const name = `shop${apps++}`;
-  const { file: plan, values } = read(compose, env).plan.value;
+  const { file: plan, values } = read(compose, env, { secrets: Object.keys(secrets) }).plan.value;
+  await expect.poll(async () => (await admin.storeSecrets(name, secrets, true)).ok).toBe(true);
+
   const deployment = { plan, values: valuesSchema.parse(values), packed: Buffer.from('x') };
   await expect.poll(async () => (await admin.deploy(name, deployment)).ok).toBe(true);
 
@@ -53,6 +55,8 @@ async function deployed(compose: string, env: string) {
 
   return {
     environment,
+    app,
+    admin,
     set: async (secrets) => (await admin.setSecrets(name, secrets)).value,
     next: async (nextEnv: string) => read(compose, nextEnv, setupOf({ ...(await app()), live: 1 }, undefined, seal)),
   };
@@ -117,4 +121,32 @@ test('a variable that has become a secret is not lost', async () => {
   await shop.set({ WORD: 'b' });
 
   expect((await shop.next('')).lostVariables).toEqual([]);
+});
+
+test('each variable has its source and its users, and no value', async () => {
+  const shop = await deployed(web('environment: { MODE: hush, A: $WORD, B: $KEY }'), 'WORD=hush', { KEY: 'first' });
+  await shop.set({ KEY: 'hush', MODE: 'hush', SPARE: 'hush' });
+  await shop.admin.storeSecrets((await shop.app()).name, { KEY: 'later' }, true);
+
+  const { variables } = setupOf(await shop.app(), undefined, seal);
+
+  expect(Object.fromEntries(variables.map((one) => [one.name, one]))).toMatchObject({
+    KEY: { source: 'secret', isUsed: true, isPending: true, users: ['web'] },
+    MODE: { source: 'file', hasSecret: true, isPending: false, users: ['web'] },
+    SPARE: { source: 'secret', isUsed: false, users: [] },
+    WORD: { source: 'local', localSource: '.env', isUsed: true },
+  });
+  expect(JSON.stringify(variables)).not.toMatch(/hush|later|SELFMAN_VALUE/);
+});
+
+test('a release has its own requester and cause, not those of the release that it copies', async () => {
+  const shop = await deployed(web('environment: [KEY]'), '');
+  await shop.admin.setSecrets((await shop.app()).name, { KEY: 'a' }, true, 'user ann');
+  await shop.set({ KEY: 'b' });
+
+  expect((await shop.app()).releases.map(({ by, cause }) => [by, cause])).toEqual([
+    [undefined, 'deployment'],
+    ['user ann', 'secrets'],
+    [undefined, 'secrets'],
+  ]);
 });

@@ -41,7 +41,7 @@ export function copyOf(original: App, name: string, number: number, by: string):
     areJobsHeld: true,
   };
   const stop = { owner: operatorStop, by, atMs: Date.now(), reason: `it has the secrets of ${original.name}` };
-  return withStop(withRelease(empty, content, Date.now(), { by }), stop);
+  return withStop(withRelease(empty, content, Date.now(), { by, cause: 'copy' }), stop);
 }
 
 function privateContentOf({ number: _number, atMs: _at, wasLive: _was, remembered: _options, ...release }: Release) {

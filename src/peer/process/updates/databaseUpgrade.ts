@@ -141,7 +141,8 @@ async function stopApp({ seal }: UpdateParts, tx: RecordTransaction, context: Co
     throw new Error(`${app.name} has got another release meanwhile`);
 
   // No release goes yet, because an undo needs them all.
-  const next = withNextRelease({ ...state, app }, { content: input.content, origin: { by }, allowsPoints: true }, seal);
+  const origin = { by, cause: 'database-upgrade' } as const;
+  const next = withNextRelease({ ...state, app }, { content: input.content, origin, allowsPoints: true }, seal);
   tx.put(apps.at(app.name), { ...app, releases: [...app.releases, next.releases.at(-1)!] });
   await addStop(tx, app.name, { owner: restoreStop, by, reason: 'its databases are not completely upgraded' });
 

@@ -138,7 +138,7 @@ async function addRelease({ seal }: UpdateParts, tx: RecordTransaction, context:
 
   const { startMs } = input;
   const migrationMsMax = startMs === undefined ? silentMigrationMsMax : migrationFactor * startMs + migrationMarginMs;
-  const origin = { by, migrationMsMax, guard: { stage: 'new', isExclusive: true } } as const;
+  const origin = { by, cause: 'update', migrationMsMax, guard: { stage: 'new', isExclusive: true } } as const;
   const next = withNextRelease(
     { ...state, app },
     { content: context.state.content!, origin, allowsPoints: true },
