@@ -104,6 +104,8 @@ export interface AppReport {
     readonly hasOneInstance?: true;
     /** Commands run in its image unless they name another service. */
     readonly isDefaultForRuns?: boolean;
+    /** Its visitors need a password. */
+    readonly hasBasicAuth?: true;
     /** An operator has paused it. */
     readonly isPaused?: true;
     /** Its container has completed. */

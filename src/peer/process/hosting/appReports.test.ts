@@ -20,6 +20,7 @@ test('a service has its image with the tag, its memory on all peers, and no valu
     imageName: 'example.org/forge:1.2',
     memoryBytes: 200,
     hasOneInstance: true,
+    hasBasicAuth: true,
     variables: ['MODE'],
   });
   expect([second!.imageName, second!.memoryBytes, second!.hasOneInstance]).toEqual([undefined, undefined, undefined]);

@@ -224,6 +224,7 @@ function serviceReport(app: App, service: Service, figures: readonly ServiceFigu
     domains,
     ...(service.extraAddresses && { extraAddresses: service.extraAddresses }),
     variables: [...Object.keys(service.environment), ...service.secrets],
+    ...(service.basicAuth !== undefined && { hasBasicAuth: true }),
     ...(app.paused?.includes(name) && { isPaused: true }),
     // OPS-7: a service that waits for a restore point is down all the same.
     wanted: wantedOf({ ...app, rollout: null }, service),
