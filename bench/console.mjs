@@ -24,7 +24,7 @@ const warmUpMs = 5_000;
 const settleMs = 50_000;
 /** The address of each view, and an element that shows that its content has arrived. */
 const views = {
-  overview: ['', '.plot canvas'],
+  overview: ['overview', '.plot canvas'],
   'peers and cells': ['cells', '[aria-label=Cells] td'],
   data: ['data', '.key-list a'],
 };

@@ -171,7 +171,7 @@ await page.close();
 const styles = [
   'src/web/base.css',
   'node_modules/uplot/dist/uPlot.min.css',
-  ...['frame', 'views', 'narrow'].map((name) => `src/web/console/styles/${name}.css`),
+  ...['frame', 'views', 'apps', 'narrow'].map((name) => `src/web/console/styles/${name}.css`),
 ];
 writeFileSync(join(pages, 'bundle/page.css'), styles.map((path) => readFileSync(join(root, path), 'utf8')).join('\n'));
 writeFileSync(join(pages, 'bundle/LICENCES'), licences(scripts[0].moduleIds).join('\n---\n\n'));

@@ -217,16 +217,16 @@ test('a loop is held and resumed with the keyboard alone', async () => {
 
 test('an application shows its log and its memory, and is rolled back and scaled with the deploy key', async () => {
   await deployed;
-  await ui.visit('Applications');
-  await ui.page.getByRole('link', { name: 'shop' }).click();
-  await ui.sees('nightly', ui.card('Jobs'));
+  await ui.visitApp('shop');
   await ui.sees(/\d MiB/, ui.page.getByRole('figure', { name: 'Memory' }));
+  await ui.visitTab('Releases');
   await ui.act('Roll shop back to v1');
   await ui.answer({ 'Deploy key': 'wrong' });
   await ui.sees('That is not the deploy key');
   await ui.answer({ 'Deploy key': readFileSync(join(peer.data, 'deploy.key'), 'utf8') });
   await ui.outcome('shop is going back to v1.');
-  await ui.sees('Release v1:');
+  await ui.sees(/^v1, /, ui.card('shop'));
+  await ui.visitTab('Summary');
   await ui.act('Scale web of shop', { Instances: 'many' });
   await ui.outcome('Nothing has changed');
   await ui.act('Scale web of shop', { Instances: '2' });
@@ -234,15 +234,27 @@ test('an application shows its log and its memory, and is rolled back and scaled
   expect(await ui.accessibilityProblems()).toEqual([]);
   await ui.picture('application');
 
-  await ui.page.getByRole('link', { name: 'Live log' }).click();
+  await ui.visitTab('Logs');
   const log = ui.page.getByRole('group', { name: 'Log' });
   await ui.sees(`first ${markup}`, log);
   const before = await log.textContent();
   await expect.poll(() => log.textContent(), patience).not.toBe(before);
   await ui.picture('log');
-  await ui.page.getByRole('link', { name: 'Back to shop' }).click();
   await ui.act('Restart shop');
   await ui.outcome('shop is restarting.');
+});
+
+test('a job is run now, and its run leads to its output', async () => {
+  await ui.visitTab('Jobs');
+  await ui.act('Run nightly of shop');
+  await ui.sees('done', ui.card('Runs'));
+  await ui.picture('jobs');
+
+  await ui
+    .card('Runs')
+    .getByRole('link', { name: /^nightly@/ })
+    .click();
+  await ui.sees(/nightly@.* v\d+\.\d+/, ui.page.getByRole('group', { name: 'Log' }));
 });
 
 test('the overview shows the load of all peers, and the reason for an action after one click', async () => {
@@ -263,7 +275,7 @@ test('the overview shows the load of all peers, and the reason for an action aft
 test('all views read well in the dark on a small screen', async () => {
   await ui.page.emulateMedia({ colorScheme: 'dark' });
   await ui.page.setViewportSize({ width: 400, height: 800 });
-  for (const view of await ui.page.getByRole('navigation').getByRole('link').allTextContents()) {
+  for (const view of await ui.page.getByRole('navigation', { name: 'Views' }).getByRole('link').allTextContents()) {
     await ui.visit(view);
     await ui.page.getByRole('region').first().waitFor();
     await ui.page.getByText('Loading …').first().waitFor({ state: 'detached' });

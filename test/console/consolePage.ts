@@ -43,8 +43,25 @@ export class ConsolePage {
   }
 
   async visit(view: string): Promise<void> {
-    await this.page.getByRole('navigation').getByRole('link', { name: view }).click();
+    await this.page.getByRole('navigation', { name: 'Views' }).getByRole('link', { name: view }).click();
     await this.page.getByRole('heading', { level: 1, name: view }).waitFor();
+  }
+
+  /** Opens the page of an application from the list. */
+  async visitApp(name: string): Promise<void> {
+    await this.visit('Applications');
+    await this.page.getByRole('heading', { level: 3 }).getByRole('link', { name, exact: true }).click();
+    await this.card(name).waitFor();
+  }
+
+  get tabs(): Locator {
+    return this.page.getByRole('navigation', { name: /^Pages of/ }).getByRole('link');
+  }
+
+  async visitTab(title: string): Promise<void> {
+    const tab = this.tabs.filter({ hasText: title });
+    await tab.click();
+    await tab.and(this.page.locator('[aria-current]')).waitFor();
   }
 
   card(name: string): Locator {

@@ -48,9 +48,12 @@ test('the page of an application shows its crashes and its failed job, and links
 
   const ui = await ConsolePage.open(browser, `http://${apps.processes.peers[0]!.http}/#/apps?app=shop`);
   await ui.sees('exit code 5', ui.card('Last actions'));
-  await ui.sees('failed: exit code 7', ui.card('Jobs').getByRole('table').first());
   await ui.picture('failing-application');
 
+  await ui.visitTab('Jobs');
+  await ui.sees('failed: exit code 7', ui.card('Jobs').getByRole('table').first());
+
+  await ui.visitTab('Summary');
   await ui.page.getByRole('link', { name: 'Keys of cache' }).click();
   await ui.sees('No key begins with selfman:store:shop.cache:');
 });

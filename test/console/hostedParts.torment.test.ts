@@ -42,8 +42,7 @@ test('a loop of an application is held, and its database gets another primary', 
       const app = await openApp((await connect(process.env.REDIS_URL)).store);
       app.run('valve', loop('valve', { everyMs: 1000, initial: 'closed', safe: 'closed', measure: () => 0, decide: () => 'open', act: () => {} }));`,
   });
-  await ui.visit('Applications');
-  await ui.page.getByRole('link', { name: 'farm' }).click();
+  await ui.visitApp('farm');
   await ui.sees('open', ui.card('Loops of the application'));
   await ui.act('Hold the loop farm/valve');
   await ui.outcome('Held: farm/valve.');
@@ -51,6 +50,7 @@ test('a loop of an application is held, and its database gets another primary', 
 
   const database = async () => (await apps.app('farm'))!.services.find(({ name }) => name === 'db')!.data!;
   await expect.poll(async () => (await database()).state, patience).toBe('ok');
+  await ui.visitTab('Data');
   await ui.sees('(standby, lag', ui.card('Databases and folders'));
   const { standby } = await database();
   await ui.act('Move the primary of farm.db', { 'New primary': standby });

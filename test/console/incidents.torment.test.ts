@@ -19,7 +19,7 @@ beforeAll(async () => {
   const environment = { SLOW_DISK_FOLDER: flags, NODE_OPTIONS: `--import ${new URL('slowDisk.mjs', import.meta.url)}` };
   [processes, browser] = await Promise.all([Processes.start(3, [], environment), launchBrowser()]);
   await processes.untilWhole();
-  ui = await ConsolePage.open(browser, `http://${processes.peers[0]!.http}/#/?minutes=15`);
+  ui = await ConsolePage.open(browser, `http://${processes.peers[0]!.http}/#/overview?minutes=15`);
 });
 
 afterAll(async () => {

@@ -27,7 +27,7 @@ afterAll(async () => {
 });
 
 test(`with ${cells} cells and ${keys} keys the views stay small, and any cell or key can be found`, async () => {
-  const ui = await ConsolePage.open(browser, url);
+  const ui = await ConsolePage.open(browser, `${url}#/overview`);
   const expectSmall = async (): Promise<void> => expect(await ui.page.locator('main *').count()).toBeLessThan(1_000);
   await ui.sees(`1 peer, ${shown(cells)} cells`);
   await expectSmall();
@@ -58,7 +58,7 @@ test('the picture of 100 peers fits on one screen', async () => {
     status: i === 41 ? 'dead' : 'alive',
     load: i === 41 ? undefined : { cpu: ((i * 37) % 60) / 100, diskUsed: 0.2, syncMs: 1 },
   }));
-  const ui = await ConsolePage.open(browser, url);
+  const ui = await ConsolePage.open(browser, `${url}#/overview`);
   const body = `data: ${JSON.stringify({ ...real, peers })}\n\n`;
   await ui.page.route('**/overview?watch', (route) => route.fulfill({ contentType: 'text/event-stream', body }));
   await ui.page.reload();

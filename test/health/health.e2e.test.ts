@@ -79,6 +79,8 @@ test('an outage shows in every view and reaches every receiver, and so does its 
   onTestFinished(() => browser.close());
   const ui = await ConsolePage.open(browser, `http://${apps.processes.peers[1]!.http}/`);
   await ui.sees(cause, ui.card('Needs attention'));
+  await ui.sees('failing', ui.card('All applications'));
+  await ui.visit('Overview');
   await ui.sees('failing', ui.card('Applications'));
   await ui.sees(/db: database, .* 3 copies/, ui.card('Applications'));
   await ui.picture('outage');

@@ -18,13 +18,14 @@ test('the console shows the images, ports, variables and memory of containers', 
 
   const [line] = await once(first.spawn('selfman console --data ./a').stdout, 'data');
   const view = await ConsolePage.open(await browserIn(bed, first.namespace), /http\S+/.exec(line)[0]);
-  await view.visit('Applications');
-  await view.page.getByRole('link', { name: 'shop', exact: true }).first().click();
+  await view.visitApp('shop');
 
-  for (const text of ['busybox', /^built, /, '8080', /MODE.*WORD|WORD.*MODE/])
-    await view.sees(text, view.card('Settings'));
-  await view.sees(/\d [KM]i?B/, view.card('shop'));
+  for (const text of ['busybox', /^built, /, '8080']) await view.sees(text, view.card('Settings'));
+  await view.sees(/\d [KM]i?B/, view.card('Services'));
   await view.picture('containers');
+
+  await view.visitTab('Variables');
+  for (const name of ['MODE', 'WORD']) await view.sees(name, view.card('Variables'));
 
   expect(await view.page.locator('main').textContent()).not.toContain('private');
   expect(view.complaints).toEqual([]);

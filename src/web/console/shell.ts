@@ -19,13 +19,14 @@ import { CellsView } from './system/cellsView.ts';
 import { LoopsView } from './system/loopsView.ts';
 import { NetworkView } from './system/networkView.ts';
 
+/** The first one is shown for an address without a view. */
 const views: readonly (readonly [path: string, title: string, view: FunctionComponent<ViewProps>])[] = [
-  ['', 'Overview', OverviewView],
+  ['apps', 'Applications', AppsView],
+  ['overview', 'Overview', OverviewView],
   ['metrics', 'Metrics', MetricsView],
   ['cells', 'Peers and cells', CellsView],
   ['network', 'Network', NetworkView],
   ['loops', 'Loops', LoopsView],
-  ['apps', 'Applications', AppsView],
   ['streams', 'Streams', StreamsView],
   ['data', 'Data', KeysView],
   ['policy', 'Policy', PolicyView],

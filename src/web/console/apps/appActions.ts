@@ -1,7 +1,9 @@
 import type { ComponentChildren } from 'preact';
-import type { AppReport, Changed, DataReport, LoginReport } from '../../../management/httpApi/index.ts';
-import { action, withDeployKey } from '../parts/actions.ts';
+import type { AppReport, DataReport, LoginReport } from '../../../management/httpApi/index.ts';
+import { action } from '../parts/actions.ts';
+import { mayDeploy, sendChange } from '../parts/changeRequests.ts';
 import { pathWith } from '../parts/requests.ts';
+import { linkTo } from '../parts/route.ts';
 
 /** The buttons that restart, stop and start an application. Like all below, they exist only if the user may use them. */
 export function lifecycleButtons({ name, isStopped }: AppReport, login: LoginReport): ComponentChildren {
@@ -10,7 +12,7 @@ export function lifecycleButtons({ name, isStopped }: AppReport, login: LoginRep
       verb,
       { verb, text, title: `${verb} ${name}`, command: `selfman apps ${verb.toLowerCase()} ${name}` },
       async () => {
-        await withDeployKey(login, 'POST', `apps/${name}/${verb.toLowerCase()}`);
+        await sendChange(login, 'POST', `apps/${name}/${verb.toLowerCase()}`);
         return `${name} ${outcome}.`;
       },
     );
@@ -30,7 +32,7 @@ export function restartButton(app: string, service: string, login: LoginReport):
     command: `selfman apps restart ${app}.${service}`,
   };
   const restart = async (): Promise<string> => {
-    await withDeployKey(login, 'POST', pathWith(`apps/${app}/restart`, { service }));
+    await sendChange(login, 'POST', pathWith(`apps/${app}/restart`, { service }));
     return `${app}.${service} is restarting.`;
   };
   return login.mayOperate && action('Restart', question, restart);
@@ -48,26 +50,46 @@ export function scaleButton(
     command: `selfman scale ${app}.${name}=INSTANCES`,
   };
   const scale = async ([instances]: readonly string[]): Promise<string> => {
-    await withDeployKey(login, 'POST', pathWith(`apps/${app}/scale`, { service: name, instances }));
+    await sendChange(login, 'POST', pathWith(`apps/${app}/scale`, { service: name, instances }));
     return `The number of instances of ${name} is now ${instances}.`;
   };
   return login.mayOperate && action('Scale', question, scale);
 }
 
-export function rollbackButton(app: string, to: number, login: LoginReport): ComponentChildren {
+export function removeButton({ name, expiresMs }: AppReport, login: LoginReport): ComponentChildren {
   const question = {
-    title: `Roll ${app} back to v${to}`,
-    verb: 'Roll back',
-    text: `The files, domains and secrets of v${to} replace the current ones. Stored data stays as it is.`,
-    command: `selfman rollback ${app} --to ${to}`,
+    title: `Remove ${name}`,
+    verb: 'Remove',
+    isDestructive: true,
+    text:
+      expiresMs === undefined
+        ? 'Its instances stop, and it answers no requests. Its data stays, and you can bring it back.'
+        : 'It is a preview, so its data is deleted too. You cannot bring it back.',
+    command: `selfman apps remove ${name}`,
   };
-  const rollBack = async (): Promise<string> => {
-    const response = await withDeployKey(login, 'POST', `apps/${app}/rollback?to=${to}`);
-    const { dropped } = (await response.json()) as Changed;
+  const remove = async (): Promise<string> => {
+    await sendChange(login, 'DELETE', `apps/${name}`);
+    location.hash = linkTo('apps');
 
-    return `${app} is going back to v${to}${dropped ? `, and no longer serves ${dropped.join(', ')}` : ''}.`;
+    return `${name} is removed.`;
   };
-  return login.mayOperate && login.hasAllKeys && action('Roll back', question, rollBack);
+
+  return mayDeploy(login) && action('Remove', question, remove);
+}
+
+export function bringBackButton(name: string, login: LoginReport): ComponentChildren {
+  const question = {
+    title: `Bring ${name} back`,
+    verb: 'Bring back',
+    text: 'It gets its releases, variables, domains and data again.',
+    command: `selfman apps restore ${name}`,
+  };
+  const bringBack = async (): Promise<string> => {
+    await sendChange(login, 'POST', `apps/${name}/restore`);
+    return `${name} is back.`;
+  };
+
+  return mayDeploy(login) && action('Bring back', question, bringBack);
 }
 
 /** Offers only copies that follow the primary. A failover that loses commits needs the command line. */
@@ -85,10 +107,10 @@ export function primaryButton(
   };
 
   const move = async ([peer]: readonly string[]): Promise<string> => {
-    await withDeployKey(login, 'POST', pathWith(`app-data/${app}/${service}/lead`, { peer }));
+    await sendChange(login, 'POST', pathWith(`app-data/${app}/${service}/lead`, { peer }));
     return `Peer ${peer} is becoming the primary of ${app}.${service}.`;
   };
 
   const isPossible = (kind === 'database' || isVolume) && state !== 'unused' && choices.length > 0;
-  return isPossible && login.mayOperate && login.hasAllKeys && action('Move', question, move);
+  return isPossible && mayDeploy(login) && action('Move', question, move);
 }

@@ -1,28 +1,37 @@
-import { h, type JSX } from 'preact';
+import type { JSX } from 'preact';
 import type { DataReport, LoginReport } from '../../../management/httpApi/index.ts';
 import { milliseconds, moment, size } from '../parts/format.ts';
-import { card, table, toned } from '../parts/layout.ts';
+import { card, prose, table, toned } from '../parts/layout.ts';
+import { useJson } from '../parts/requests.ts';
 import { primaryButton } from './appActions.ts';
+import { stateOfData } from './dataState.ts';
 
 const titles = ['Data', 'Kind', 'Primary', 'Other copies', 'Size', 'Last full backup', 'State', 'Action'];
+const refreshMs = 5_000;
 
-/** The databases and kept folders; nothing if there are none. */
-export function dataCard(reports: readonly DataReport[], login: LoginReport): JSX.Element | false {
+/** The databases and kept folders of all applications, or of one. There is no card without any. */
+export function DataCard({ app, login }: { readonly app?: string; readonly login: LoginReport }): JSX.Element | null {
+  const { value = [] } = useJson<readonly DataReport[]>('app-data', refreshMs);
+  const reports = value.filter((one) => one.app === (app ?? one.app));
+  if (reports.length === 0) return null;
+
   const rows = table('Databases and folders', titles, reports, (report) => {
-    const { app, service, kind, isVolume, major, primary, bytes, backupAtMs, state, problem } = report;
-    const severity = state === 'unavailable' ? 'bad' : state === 'ok' && problem === '' ? 'good' : 'warn';
+    const { service, kind, isVolume, major, primary, bytes, backupAtMs } = report;
+    const { severity, text } = stateOfData(report);
+
     return [
-      `${app}.${service}`,
+      `${report.app}.${service}`,
       kind === 'database' ? `PostgreSQL ${major ?? ''}` : isVolume ? 'volume' : kind,
       primary,
-      h('span', { class: 'text flexible' }, copiesOf(report)),
+      report.copies.length > 0 && prose(copiesOf(report)),
       size(bytes),
-      h('span', { class: 'text flexible' }, backupAtMs === undefined ? 'none' : moment(backupAtMs)),
-      h('span', { class: 'text flexible' }, toned(severity, problem || (report.isAsleep ? 'asleep' : state))),
+      prose(backupAtMs === undefined ? 'none' : moment(backupAtMs)),
+      prose(toned(severity, text)),
       primaryButton(report, login),
     ];
   });
-  return reports.length > 0 && card('Databases and folders', undefined, rows);
+
+  return card('Databases and folders', undefined, rows);
 }
 
 function copiesOf({ kind, isVolume, copies, standby }: DataReport): string {

@@ -1,12 +1,15 @@
-import { type ComponentChildren, h, type JSX } from 'preact';
+import type { ComponentChildren, JSX } from 'preact';
 import { isInProgress, type LoginReport, type OperationReport } from '../../../management/httpApi/index.ts';
-import { action, withDeployKey } from '../parts/actions.ts';
+import { action } from '../parts/actions.ts';
+import { mayDeploy, sendChange } from '../parts/changeRequests.ts';
 import { moment } from '../parts/format.ts';
-import { card, link, table, toned } from '../parts/layout.ts';
+import { card, link, note, prose, table, toned } from '../parts/layout.ts';
 import { pathWith, useJson } from '../parts/requests.ts';
-import { linkTo } from '../parts/route.ts';
+import { appLink, logLink } from './appFacts.ts';
 
 const refreshMs = 2_000;
+const endedRefreshMs = 10_000;
+const endedMax = 5;
 
 /** The operations in progress, or those of one application. There is no card without any. */
 export function OperationsCard({
@@ -21,20 +24,53 @@ export function OperationsCard({
   if (shown.length === 0) return null;
 
   const rows = table('Operations', ['Operation', 'Begun by', 'Since', 'Step', 'Action'], shown, (one) => [
-    titleOf(one, login),
+    prose(titleOf(one, login)),
     one.by,
     one.beganMs !== undefined && moment(one.beganMs),
-    h('span', { class: 'text' }, stepOf(one)),
+    prose(stepOf(one), one.messages && note(one.messages.at(-1))),
     cancelButton(one, login),
   ]);
 
   return card('In progress', undefined, rows);
 }
 
+/** The last operations of an application that have ended, with their messages. */
+export function EndedOperations({
+  app,
+  login,
+}: {
+  readonly app: string;
+  readonly login: LoginReport;
+}): JSX.Element | null {
+  const { value = [] } = useJson<readonly OperationReport[]>('operations', endedRefreshMs);
+  const ended = value.filter((one) => !isInProgress(one) && one.app === app);
+  const shown = ended.sort((a, b) => (b.beganMs ?? 0) - (a.beganMs ?? 0)).slice(0, endedMax);
+  if (shown.length === 0) return null;
+
+  const rows = table('Last operations', ['Operation', 'Begun by', 'Begun', 'Result'], shown, (one) => [
+    prose(titleOf(one, login)),
+    one.by,
+    one.beganMs !== undefined && moment(one.beganMs),
+    prose(
+      resultOf(one),
+      one.messages?.map((message) => note(message)),
+    ),
+  ]);
+
+  return card('Last operations', undefined, rows);
+}
+
+function resultOf({ state, problem }: OperationReport): JSX.Element {
+  const severity = state === 'done' ? 'good' : state === 'failed' ? 'bad' : 'warn';
+
+  return toned(severity, problem === undefined ? state : `${state}: ${problem}`);
+}
+
 function titleOf({ app, title, run }: OperationReport, { mayOperate }: LoginReport): ComponentChildren {
   const words = title.replace(/^the /, '');
+  if (app === undefined) return words;
 
-  return run !== undefined && mayOperate ? link(linkTo('apps', { app: app!, log: run }), words) : words;
+  return link(run !== undefined && mayOperate ? logLink(app, run) : appLink(app), words);
 }
 
 function stepOf({ step, peer, problem }: OperationReport): ComponentChildren {
@@ -51,9 +87,9 @@ function cancelButton({ id, kind, title, run, isPastReturn }: OperationReport, l
     command: `selfman operations cancel ${id}`,
   };
   const cancel = async (): Promise<string> => {
-    await withDeployKey(login, 'POST', pathWith('operations/cancel', { id }));
+    await sendChange(login, 'POST', pathWith('operations/cancel', { id }));
     return `You have ended ${title}.`;
   };
 
-  return login.mayOperate && login.hasAllKeys && !isPastReturn && kind !== 'upgrade' && action('End', question, cancel);
+  return mayDeploy(login) && !isPastReturn && kind !== 'upgrade' && action('End', question, cancel);
 }

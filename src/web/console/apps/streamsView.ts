@@ -1,6 +1,7 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
 import type { LoginReport, StreamReport } from '../../../management/httpApi/index.ts';
-import { action, withDeployKey } from '../parts/actions.ts';
+import { action } from '../parts/actions.ts';
+import { sendChange } from '../parts/changeRequests.ts';
 import { useEvents } from '../parts/events.ts';
 import { amount, size } from '../parts/format.ts';
 import { card, link, table, toned, whenLoaded } from '../parts/layout.ts';
@@ -56,7 +57,7 @@ function switchButton({ name, state }: StreamReport, login: LoginReport): JSX.El
     verb,
     { verb, text, title: `${verb} the stream ${name}`, command: `selfman tv ${operation} ${name}` },
     async () => {
-      await withDeployKey(login, 'POST', `tv/${name}/${operation}`);
+      await sendChange(login, 'POST', `tv/${name}/${operation}`);
       return `The stream ${name} ${outcome}.`;
     },
   );

@@ -18,13 +18,17 @@ export function appsCard(apps: readonly OverviewApp[]): JSX.Element | false {
     `${app.ready} of ${app.wanted}`,
     amount(app.requestsPerSecond),
     app.data.map((data) => h('div', {}, dataText(data))),
-    app.data.map(({ backupAtMs }) =>
-      h('div', {}, backupAtMs === undefined ? toned('warn', 'none') : moment(backupAtMs)),
-    ),
+    app.data.map((data) => h('div', {}, backupOf(data, app))),
   ]);
 
   const all = apps.length > listedMax && link(linkTo('apps'), `All ${apps.length}`);
   return apps.length > 0 && card('Applications', all, rows);
+}
+
+function backupOf({ backupAtMs }: Data, { isPreview }: OverviewApp): JSX.Element | string {
+  if (backupAtMs !== undefined) return moment(backupAtMs);
+
+  return isPreview ? 'a preview has none' : toned('warn', 'none');
 }
 
 function dataText({ service, kind, bytes, copies }: Data): string {

@@ -1,6 +1,7 @@
 import { h, type JSX } from 'preact';
 import { OperationsCard } from '../apps/operationsCard.ts';
 import { decisionList, useDecisions } from '../parts/decisions.ts';
+import { findingsCard } from '../parts/findings.ts';
 import { card, link, stack, whenLoaded } from '../parts/layout.ts';
 import { linkTo, type ViewProps } from '../parts/route.ts';
 import { appsCard } from './appsCard.ts';
@@ -13,10 +14,9 @@ const listed = 5;
 
 export function OverviewView({ overview, login, query }: ViewProps): JSX.Element {
   const decisions = useDecisions(login);
-  const findings = overview.findings.map(({ severity, text }) => h('li', { class: `is-${severity}` }, text));
   return stack(
     appsCard(overview.apps ?? []),
-    findings.length > 0 && card('Needs attention', undefined, h('ul', { class: 'plain findings' }, findings)),
+    findingsCard(overview.findings),
     h(OperationsCard, { login }),
     systemPicture(overview),
     h(HistoryCard, {

@@ -1,18 +1,15 @@
 import type { JSX } from 'preact';
-import type { LoginReport } from '../../../management/httpApi/index.ts';
 import { ask, type Question } from './dialog.ts';
 import { button } from './layout.ts';
 import { notice } from './notice.ts';
-import { changes, Refusal, request } from './requests.ts';
+import { changes } from './requests.ts';
 
-/** It stays in memory only, so a reload asks for it again. */
-let deployKey = '';
-
-/** Runs a change and shows its outcome, which is a sentence. */
-export async function perform(change: () => Promise<string>): Promise<void> {
+/** Runs a change and shows its outcome, which is a sentence. It has none if the user has declined on the way. */
+export async function perform(change: () => Promise<string | undefined>): Promise<void> {
   notice.set(undefined);
   try {
-    notice.set({ severity: 'good', text: (await change()).trim() });
+    const text = await change();
+    notice.set(text === undefined ? undefined : { severity: 'good', text: text.trim() });
   } catch (error) {
     notice.set({ severity: 'bad', text: (error as Error).message });
   }
@@ -23,7 +20,7 @@ export async function perform(change: () => Promise<string>): Promise<void> {
 export function action(
   text: string,
   question: Question,
-  change: (values: readonly string[]) => Promise<string>,
+  change: (values: readonly string[]) => Promise<string | undefined>,
 ): JSX.Element {
   const onClick = async (): Promise<void> => {
     const values = await ask(question);
@@ -50,25 +47,5 @@ export async function askUntilDone(
     } finally {
       changes.set(changes.value + 1);
     }
-  }
-}
-
-/** Sends an operation that needs the deploy key in a system without passwords, and asks for that key if necessary. */
-export async function withDeployKey({ isSecured }: LoginReport, method: string, path: string): Promise<Response> {
-  for (;;) {
-    try {
-      return await request(path, { method, headers: { 'x-deploy-key': deployKey, prefer: 'wait=0' } });
-    } catch (error) {
-      if (isSecured || !(error instanceof Refusal) || error.status !== 403) throw error;
-    }
-    const [key] =
-      (await ask({
-        title: deployKey === '' ? 'This change needs the deploy key' : 'That is not the deploy key',
-        text: 'Paste the content of deploy.key from the folder of a peer. Or open the console with selfman console, which adds the key.',
-        fields: [{ label: 'Deploy key', kind: 'secret' }],
-        verb: 'Continue',
-      })) ?? [];
-    if (key === undefined) throw new Error('Nothing was changed.');
-    deployKey = encodeURI(key.trim());
   }
 }

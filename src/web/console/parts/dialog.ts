@@ -6,7 +6,7 @@ import { Shared, useShared } from './shared.ts';
 export interface Field {
   readonly label: string;
   readonly value?: string;
-  readonly kind?: 'lines' | 'secret';
+  readonly kind?: 'lines' | 'secret' | 'time';
   readonly choices?: readonly string[];
   readonly isOptional?: boolean;
 }
@@ -16,6 +16,8 @@ export interface Question {
   /** The text of the button that confirms. */
   readonly verb: string;
   readonly text?: string;
+  /** The change discards something. */
+  readonly isDestructive?: boolean;
   /** Why the last answer was refused. */
   readonly problem?: string;
   /** The command line that does the same. */
@@ -42,7 +44,7 @@ export function Dialog(): JSX.Element | null {
 }
 
 function Modal({ question }: { readonly question: OpenQuestion }): JSX.Element {
-  const { title, verb, text, problem, command, fields = [], resolve } = question;
+  const { title, verb, text, problem, command, isDestructive, fields = [], resolve } = question;
   const dialog = useRef<HTMLDialogElement>(null);
   useLayoutEffect(() => dialog.current!.showModal(), []);
 
@@ -73,7 +75,7 @@ function Modal({ question }: { readonly question: OpenQuestion }): JSX.Element {
         'div',
         { class: 'bar end' },
         button('Cancel', () => finish()),
-        h('button', { type: 'submit', class: 'primary' }, verb),
+        h('button', { type: 'submit', class: isDestructive ? 'danger' : 'primary' }, verb),
       ),
     ),
   );
@@ -88,5 +90,7 @@ function controlOf({ value = '', kind, choices, isOptional }: Field): JSX.Elemen
     );
   const common = { defaultValue: value, required: !isOptional, spellcheck: false, autocomplete: 'off' };
   if (kind === 'lines') return h('textarea', { ...common, rows: 8 });
+  if (kind === 'time') return h('input', { ...common, type: 'datetime-local', step: 1 });
+
   return kind === 'secret' ? h('input', { ...common, type: 'password' }) : h('input', { ...common, type: 'text' });
 }

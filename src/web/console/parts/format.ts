@@ -30,6 +30,11 @@ export function duration(ms: number): string {
   return count(Math.round(seconds / length), unit);
 }
 
+/** Words as a sentence, with a capital letter and a full stop. */
+export function sentence(words: string): string {
+  return `${words.charAt(0).toUpperCase()}${words.slice(1)}${/[.!?]$/.test(words) ? '' : '.'}`;
+}
+
 export function percent(share: number): string {
   return `${Number((share * 100).toFixed(share < 0.1 ? 1 : 0))} %`;
 }

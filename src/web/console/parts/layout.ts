@@ -26,6 +26,31 @@ export function link(href: string, text: string): JSX.Element {
   return h('a', { href }, text);
 }
 
+/** A link to another site. */
+export function outerLink(url: string): JSX.Element {
+  return h('a', { href: url, target: '_blank', rel: 'noreferrer' }, url);
+}
+
+export function badge(severity: Severity, text: string): JSX.Element {
+  return h('span', { class: `badge is-${severity}` }, text);
+}
+
+/** Text in a table that wraps before the table would scroll. */
+export function prose(...content: ComponentChildren[]): JSX.Element {
+  return h('span', { class: 'text flexible' }, ...content);
+}
+
+/** Names with their values. Those without a value are left out. */
+export function facts(entries: readonly (readonly [name: string, value: ComponentChildren])[]): JSX.Element {
+  const given = entries.filter(([, value]) => Boolean(value));
+
+  return h(
+    'dl',
+    { class: 'facts' },
+    given.map(([name, value]) => [h('dt', {}, name), h('dd', {}, value)]),
+  );
+}
+
 export function code(text: string): JSX.Element {
   return h('code', {}, text);
 }
@@ -94,7 +119,7 @@ function Table({ label, titles, length, rowAt }: TableProps): JSX.Element {
     h(
       'tr',
       {},
-      rowAt(first + i).map((cell) => h('td', {}, cell)),
+      rowAt(first + i).map((cell, column) => h('td', { 'data-title': titles[column] }, cell)),
     ),
   );
   const head = h(

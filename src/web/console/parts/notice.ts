@@ -6,8 +6,13 @@ import { Shared, useShared } from './shared.ts';
 
 const successShownMs = 8_000;
 
-/** The outcome of the last action. */
-export const notice = new Shared<Finding | undefined>(undefined);
+interface Message extends Finding {
+  /** The action waits for its turn, and this gives it up. */
+  onStop?(): void;
+}
+
+/** The progress or the outcome of the last action. */
+export const notice = new Shared<Message | undefined>(undefined);
 
 /** Shows the outcome of an action. A failure stays until it is closed. */
 export function Notice(): JSX.Element {
@@ -24,7 +29,7 @@ export function Notice(): JSX.Element {
         'div',
         { 'data-state': current.severity },
         h('p', {}, current.text),
-        button('Close', () => notice.set(undefined)),
+        current.onStop ? button('Stop waiting', current.onStop) : button('Close', () => notice.set(undefined)),
       ),
   );
 }
