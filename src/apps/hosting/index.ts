@@ -165,6 +165,7 @@ export {
 } from './dns/addressRules.ts';
 export { type AddressType, configuredAddresses, typeOf } from './dns/peerAddresses.ts';
 export { type Address, addressesIn, isBelow, rootPath, textOfAddress } from './domains/address.ts';
+export { addressesWith } from './domains/appUrls.ts';
 export { addressProblem, isOnlyReceiverOf, withRestoredClaims, withTransfer } from './domains/claims.ts';
 export { droppedAddresses, droppedByDeployment, exposureWarnings } from './domains/exposure.ts';
 export { conflictsIn, namedBy, type Owner, ownerAt, ownersOf, recipientsOf, servedBy } from './domains/owners.ts';
@@ -344,6 +345,46 @@ export {
 } from './service/index.ts';
 export { previewSleepAfterMs, wakeMsMax } from './sleep/limits.ts';
 export { type AppUse, type Sleeper, sleepWarningOf } from './sleep/sleepers.ts';
+export { settledAttempt, type TurnState } from './sources/attemptOutcome.ts';
+export {
+  checkoutBytesMax,
+  checkoutFilesMax,
+  previewLifeMs,
+  previewsMaxLimit,
+  pullRequestsMax,
+} from './sources/limits.ts';
+export {
+  type GitRemote,
+  type PlanJob,
+  type PlannerJob,
+  type PlannerResult,
+  plannerJobFile,
+} from './sources/plannerJob.ts';
+export {
+  type Attempt,
+  type Consent,
+  type DeployKey,
+  environmentOfPull,
+  isPull,
+  type PullTarget,
+  type Source,
+  type Target,
+  targetsOf,
+  withAttempt,
+  withTargets,
+} from './sources/source.ts';
+export {
+  type BranchState,
+  dueTargetsOf,
+  holdOf,
+  isRemoved,
+  type OpenPull,
+  settledSource,
+  type TargetState,
+  type TargetStates,
+  withCheck,
+  withNextTry,
+} from './sources/sourceRules.ts';
 export {
   operatorStop,
   type Stop,

@@ -4,6 +4,7 @@ import {
   isRollingOut,
   type StatusReport,
   severityLabels,
+  shortHashOf,
   stoppedText,
   textOfCondition,
 } from '../../management/httpApi/index.ts';
@@ -21,7 +22,6 @@ type Service = AppReport['services'][number];
 
 const titles = ['APP', 'RELEASE', 'SERVICE', 'INSTANCES', 'REQ/S', 'P99', 'GOAL', 'STATE'];
 const releaseTitles = ['APP', 'RELEASE', 'DEPLOYED', 'COMMIT', 'STATE', 'CHANGED SECRETS'];
-const shortHashLength = 10;
 const longTitles = ['INSTANCE', 'PEER', 'RELEASE', 'STATE', 'RESTARTS', 'ISOLATION', 'PROBLEM'];
 
 /** Shows all applications: each service, or with `long` each instance. */
@@ -151,7 +151,7 @@ function releaseRows({ name, releases, release: live }: AppReport): string[][] {
     name,
     `v${number}`,
     timeText(atMs),
-    commit === undefined ? '' : `${commit.hash.slice(0, shortHashLength)}${commit.hasChanges ? ' with changes' : ''}`,
+    commit === undefined ? '' : `${shortHashOf(commit.hash)}${commit.hasChanges ? ' with changes' : ''}`,
     number === live ? 'live' : wasLive ? 'was live' : 'never live',
     changedSecrets.join(', '),
   ]);

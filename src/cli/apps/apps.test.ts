@@ -1,19 +1,7 @@
 import { expect, test } from 'vitest';
 import type { AppReport } from '../../management/httpApi/index.ts';
-import { addressesWith } from './appAddress.ts';
 import { sinceMsOf } from './appLogs.ts';
 import { isolationWarning, liveText } from './rollout.ts';
-
-test('an application with a domain has its public address', () => {
-  const domain = 'shop.example.org';
-  const app = (address: string, domains: string[]) =>
-    ({ name: 'shop', services: [{ path: '/', domains }], ingresses: [{ address }] }) as unknown as AppReport;
-  expect(addressesWith(app('0.0.0.0:80', [domain]), [], true)).toEqual([`http://${domain}`]);
-  expect(addressesWith(app('0.0.0.0:80', [domain]), [{ domain }], false)).toEqual([`https://${domain}`]);
-  const local = 'http://shop.localhost:8080';
-  expect(addressesWith(app('127.0.0.1:8080', [domain]), [], true)).toEqual([`http://${domain}:8080`, local]);
-  expect(addressesWith(app('127.0.0.1:8080', []), [], true)).toEqual([local]);
-});
 
 test('an application has no address while no ingress is open', () => {
   const services = [{ path: '/', domains: ['shop.example.org'] }];

@@ -57,7 +57,7 @@ export async function composeAppIn(folder: string, flags: ComposeFlags, host: Co
 function lossOf(variables: readonly string[], app: string): Exit {
   return new Exit(
     2,
-    `The live release of ${app} has values that this deployment would remove: ${variables.join(', ')}. Put them in .env or their env_file, or add --drop-variables. Nothing was deployed.`,
+    `The live release of ${app} has values that this deployment would remove: ${variables.join(', ')}. Put them in .env or their env_file, set them with selfman secrets set, or add --drop-variables. Nothing was deployed.`,
   );
 }
 

@@ -27,7 +27,7 @@ export async function checkDeployment(folder: string, flags: CheckFlags): Promis
     const app = withLossNote(named, await host.setupOf(named.name));
     const packed = await packedRelease(app);
 
-    console.log(flags.json ? jsonOf(app) : textOf(app, packed));
+    console.log(flags.json ? jsonOf(app) : planTextOf(app, packed));
   } catch (error) {
     if (!flags.json || !(error instanceof Exit)) throw error;
 
@@ -38,7 +38,7 @@ export async function checkDeployment(folder: string, flags: CheckFlags): Promis
   }
 }
 
-function withLossNote(app: DeployedApp, { liveDomains = [] }: AppSetup): DeployedApp {
+export function withLossNote(app: DeployedApp, { liveDomains = [] }: AppSetup): DeployedApp {
   const kept = addressesIn(app.file).map(({ domain }) => domain);
   const lost = new Set(liveDomains.map(({ domain }) => domain).filter((domain) => !kept.includes(domain)));
   if (lost.size === 0) return app;
@@ -52,7 +52,7 @@ function jsonOf({ name, source, file, files, notes }: DeployedApp): string {
   return JSON.stringify({ ...file, services, name, source, files, notes, problems: [] });
 }
 
-function textOf(app: DeployedApp, packed: Buffer): string {
+export function planTextOf(app: DeployedApp, packed: Buffer): string {
   const hasContainers = app.file.services.some((one) => kindOf(one) === 'container');
   const needs = hasContainers
     ? ['Checked only when you deploy: the images, free ports, and whether the peers can run containers.']

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { join, sep } from 'node:path';
-import type { Commit } from '../../management/httpApi/index.ts';
+import { type Commit, commitTextOf } from '../../management/httpApi/index.ts';
 import { gitBytesMax } from '../core/limits.ts';
 
 /** `.selfman` is the default folder of a peer. */
@@ -22,9 +22,14 @@ export function uncommittedIn(folder: string): number {
 
 /** Undefined outside of a repository, and before its first commit. */
 export function commitIn(folder: string): Commit | undefined {
-  const hash = gitIn(folder, 'rev-parse', '--verify', '--quiet', 'HEAD')?.[0]?.trim();
+  const format = '--format=%H%n%an%n%s';
+  const shown = gitIn(folder, 'log', '-1', '--no-show-signature', '--encoding=UTF-8', format, 'HEAD', '--')?.[0];
+  if (shown === undefined) return undefined;
 
-  return hash === undefined ? undefined : { hash, ...(uncommittedIn(folder) > 0 && { hasChanges: true }) };
+  const [hash = '', author = '', subject = ''] = shown.split('\n');
+  const changes = uncommittedIn(folder) > 0 && ({ hasChanges: true } as const);
+
+  return { hash, author: commitTextOf(author), subject: commitTextOf(subject), ...changes };
 }
 
 function linkStatsOf(path: string): ReturnType<typeof lstatSync> {

@@ -174,8 +174,8 @@ test('a release has its commit', async () => {
   for (const line of ['init -q', 'add .', '-c user.name=a -c user.email=a@example.org commit -qm first']) git(line);
 
   const hash = git('rev-parse HEAD');
-  expect((await read({}, {})).file.commit).toEqual({ hash });
-  expect((await read({ 'server.js': '1' }, {})).file.commit).toEqual({ hash, hasChanges: true });
+  expect((await read({}, {})).file.commit).toEqual({ hash, author: 'a', subject: 'first' });
+  expect((await read({ 'server.js': '1' }, {})).file.commit).toMatchObject({ hash, hasChanges: true });
 });
 
 test.each([{ 'selfman.yaml': appFile }, { Procfile: 'web: serve' }, { Dockerfile: 'FROM busybox' }])(

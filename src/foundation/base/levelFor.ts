@@ -125,4 +125,6 @@ export const levelFor = {
   mailAlerts: 15,
   /** Rehearsals, updates of images, and upgrades of PostgreSQL. An older peer would give a copy a way out. */
   updates: 15,
+  /** Followed branches. An older manager would not deploy them. */
+  sources: 15,
 } as const;

@@ -112,6 +112,7 @@ export {
 } from './network.ts';
 export {
   abandonedMidway,
+  cancelledEnding,
   changeIdBytes,
   changeIdHeader,
   isInProgress,
@@ -128,15 +129,21 @@ export type { PartReport, PointCause, PointReport, RestorePlanReport, UncoveredR
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
 export { problemsIn, type SelfTestKind, type SelfTestProblem, type SelfTestResult, selfTestKinds } from './selfTest.ts';
 export { size } from './size.ts';
-export type {
-  CommitDeployment,
-  FilesRequest,
-  PlanOptions,
-  PlanReport,
-  PullRequestReport,
-  SourceAccess,
-  SourceReport,
-  SourceRequest,
+export {
+  type CommitDeployment,
+  commitTextLengthMax,
+  commitTextOf,
+  type FilesRequest,
+  isDeploying,
+  type PlanOptions,
+  type PlanReport,
+  type PullRequestReport,
+  type SourceAccess,
+  type SourceReport,
+  type SourceRequest,
+  shortHashOf,
+  textOfDeployment,
+  webhookPathPrefix,
 } from './sources.ts';
 export type {
   BackupReport,

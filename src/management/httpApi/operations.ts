@@ -75,3 +75,6 @@ export const restoreWaitMsMax = 60_000;
 
 /** Ends the problem of an operation that was given up past its point of no return. */
 export const abandonedMidway = 'abandoned it midway';
+
+/** Ends the problem of an operation that a requester has cancelled. */
+export const cancelledEnding = ' cancelled it';

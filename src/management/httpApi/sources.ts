@@ -11,6 +11,9 @@ export interface PlanOptions {
   readonly profiles?: readonly string[] | undefined;
   readonly hasPathsAsVolumes?: boolean | undefined;
   readonly dropsPrivileges?: boolean | undefined;
+  readonly dropsVariables?: boolean | undefined;
+  /** As `--env`. The name of the application ends with it, after a dash. */
+  readonly environment?: string | undefined;
 }
 
 /** The branch that an application is to follow. */
@@ -48,7 +51,7 @@ export interface PlanReport {
 
 /** The settings that the host of a repository needs. */
 export interface SourceAccess {
-  /** Empty until the application has an address. Without a webhook, a push takes effect at the next poll. */
+  /** One is enough. Without a webhook, a push takes effect at the next poll. */
   readonly webhookUrls: readonly string[];
   readonly webhookSecret: string;
   readonly deployKey?: string | undefined;
@@ -66,7 +69,7 @@ export interface CommitDeployment {
   readonly state: 'building' | 'rolling-out' | 'live' | 'unchanged' | 'failed' | 'cancelled';
   readonly beganMs: number;
   readonly release?: number | undefined;
-  /** One line on why it has failed or was cancelled. Its log has the rest. */
+  /** One line on why it has failed, was cancelled, or is repeated. Its log has the rest. */
   readonly problem?: string | undefined;
 }
 
@@ -76,22 +79,66 @@ export interface PullRequestReport {
   readonly title: string;
   /** The name of its preview, such as `shop-pr-12`. */
   readonly app: string;
-  /** Missing while the limit of previews leaves it no room. */
+  readonly isRequested?: true | undefined;
+  /** Missing while it has no preview: that waits for a place, or has expired. */
   readonly deployment?: CommitDeployment | undefined;
 }
 
-/** A followed branch, as `/sources` shows it. */
+/** A followed branch, as `/sources` shows it. Without `api`, commits get no statuses. */
 export interface SourceReport extends Omit<SourceRequest, 'token' | 'previewValues'> {
   readonly app: string;
   readonly branch: string;
   readonly hasToken: boolean;
+  /** The requester of its settings. */
+  readonly by: string;
   /** The commit of the branch at the last check that succeeded. */
   readonly head?: string | undefined;
-  /** Why the repository or its API cannot be read, as a sentence. */
+  /** An operator wants the head deployed, and that has not begun. */
+  readonly isRequested?: true | undefined;
+  /** Why the repository or its API cannot be used. */
   readonly problem?: string | undefined;
-  /** Why the head is not deployed now, such as `shop is stopped` or `it waits for a new commit after a rollback`. */
+  /** Why the head is not deployed now, such as `shop is stopped`. */
   readonly hold?: string | undefined;
   /** The last ones of the branch, the newest last. */
   readonly deployments: readonly CommitDeployment[];
   readonly pullRequests: readonly PullRequestReport[];
+}
+
+export function isDeploying({ state }: Pick<CommitDeployment, 'state'>): boolean {
+  return state === 'building' || state === 'rolling-out';
+}
+
+export function shortHashOf(hash: string): string {
+  return hash.slice(0, 10);
+}
+
+/** Returns a sentence such as `Deployed as v7`, without its period. */
+export function textOfDeployment({ state, release, problem }: CommitDeployment): string {
+  switch (state) {
+    case 'building':
+      return 'Building';
+    case 'rolling-out':
+      return `v${release} is being rolled out`;
+    case 'live':
+      return `Deployed as v${release}`;
+    case 'unchanged':
+      return 'Nothing has changed in its folder';
+    case 'failed':
+      return `Failed: ${problem}`;
+    case 'cancelled':
+      return `Cancelled: ${problem}`;
+  }
+}
+
+/** Each host name of the ingress takes webhooks at this path and the name of an application. */
+export const webhookPathPrefix = '/.selfman/webhook/';
+
+/** The characters of an author's name, a commit's subject or the title of a pull request. Longer ones are cut. */
+export const commitTextLengthMax = 200;
+
+/** Returns such a text as one line, without the characters that control a terminal. */
+export function commitTextOf(text: string, lengthMax = commitTextLengthMax): string {
+  const line = text.replace(/[\s\p{Cc}\u202a-\u202e\u2066-\u2069]+/gu, ' ').trim();
+
+  return line.length > lengthMax ? `${line.slice(0, lengthMax - 1).replace(/\p{Cs}$/u, '')}…` : line;
 }

@@ -61,6 +61,16 @@ const rows = {
   /** The applications that expire. */
   previews: { name: 'hosting/preview/', type: 'json', isSaved: false },
 
+  /** By application: the branch that it follows, with its last deployments. */
+  sources: { name: 'source/', type: 'json', isSaved: true },
+  /** By application: the count of its webhooks, and the problem of its last check. */
+  sourceWakes: { name: 'hosting/source/wakes/', type: 'json', isSaved: false },
+  sourceProblems: { name: 'hosting/source/problem/', type: 'json', isSaved: false },
+  /** By `APP/NUMBER`: the output of the deployment of a commit. */
+  sourceLogs: { name: 'hosting/source/log/', type: 'text', isSaved: false },
+  /** By application: a deploy key that was shown before its branch is followed. It expires. */
+  draftKeys: { name: 'hosting/source/key/', type: 'json', isSaved: false },
+
   /** Databases, kept folders, and the peers' reports about their copies. */
   data: { name: 'hosting/data/', type: 'json', isSaved: false },
 

@@ -20,7 +20,7 @@ export { textLengthMax } from './limits.ts';
 export { hasRedisClient, type PlanFiles, packageProblemIn } from './packageJson.ts';
 export { isBelow, isWithin } from './paths.ts';
 export { planProblemsOf } from './planProblems.ts';
-export { planSchema, valuesSchema } from './planSchema.ts';
+export { commitSchema, planSchema, valuesSchema } from './planSchema.ts';
 export { parseProcfile } from './procfile.ts';
 export { basicAuthProblem } from './readers/basicAuthField.ts';
 export { countAdvice, parseCount } from './readers/instanceFields.ts';

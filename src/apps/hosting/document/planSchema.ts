@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { commitTextLengthMax } from '../../../management/httpApi/index.ts';
 import { type AppPlan, domainsMax, type Job, localVariablesName, partsMax, releaseValuePrefix } from '../index.ts';
 import type { StoredService } from '../service/index.ts';
 import { hostNameSchema, portSchema } from './containers/containerSchema.ts';
@@ -77,6 +78,15 @@ export const valuesSchema = z
   )
   .refine((values) => Object.keys(values).filter((name) => name !== localVariablesName).length <= localValuesMax);
 
+const commitText = z.string().max(commitTextLengthMax).optional();
+
+export const commitSchema = z.object({
+  hash: z.string().regex(/^[\da-f]{40,64}$/),
+  hasChanges: flag,
+  author: commitText,
+  subject: commitText,
+});
+
 /** The plan that a client sends with the files of a release. */
 export const planSchema = objectOf<AppPlan>({
   services: z.array(service.refine(isConsistent, 'Its settings do not fit its kind')).max(partsMax),
@@ -84,5 +94,5 @@ export const planSchema = objectOf<AppPlan>({
   ...shapeOf(appFields),
   hasAllSecrets: flag,
   remembered: remembered.optional(),
-  commit: z.object({ hash: z.string().regex(/^[\da-f]{40,64}$/), hasChanges: flag }).optional(),
+  commit: commitSchema.optional(),
 });

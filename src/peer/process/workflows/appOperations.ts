@@ -16,7 +16,7 @@ import {
   type Run,
   wasCancelled,
 } from '../../../apps/hosting/index.ts';
-import { abandonedMidway, type OperationReport } from '../../../management/httpApi/index.ts';
+import { abandonedMidway, cancelledEnding, type OperationReport } from '../../../management/httpApi/index.ts';
 import type { AppState } from './appState.ts';
 import { reportOfWorkflow } from './workflowRecord.ts';
 
@@ -28,8 +28,6 @@ const rolloutSteps: Readonly<Partial<Record<Rollout['phase'], string>>> = {
   judging: 'compares the canary',
   replacing: 'replaces the instances',
 };
-
-const cancelledEnding = ' cancelled it';
 
 /** Returns the problem of an operation that a requester has cancelled. */
 export function cancelledBy(by: string): string {

@@ -3,8 +3,9 @@
 export { cancelledBy, idOfRestore, idOfRun, operationsOn } from './appOperations.ts';
 export { type AppState, readAppState } from './appState.ts';
 export { type ChangeKind, claimAgainst, releaseProblemOf, type Waiter, waitProblemOf, whenFree } from './claims.ts';
-export { waitPollMs } from './limits.ts';
+export { pendingSilentMsMax, waitPollMs } from './limits.ts';
 export {
+  isPending,
   type PendingChange,
   pendingOperations,
   putPendingChanges,

@@ -1,0 +1,175 @@
+/** The rules of the loop that compares a branch, and the open pull requests, with what was deployed. */
+import { isDeploying, shortHashOf } from '../../../management/httpApi/index.ts';
+import { type App, releaseOf } from '../app.ts';
+import { settledAttempt, type TurnState } from './attemptOutcome.ts';
+import { branchAttemptsKept, previewAttemptsKept } from './limits.ts';
+import {
+  type Attempt,
+  environmentOfPull,
+  isPull,
+  type PullTarget,
+  type Source,
+  type Target,
+  withTargets,
+} from './source.ts';
+
+/** The records of the application of a target. */
+export interface TargetState {
+  readonly app: App | undefined;
+  /** Of its last attempt. */
+  readonly turn: TurnState;
+  /** The data of a former preview of its name is being deleted. */
+  readonly isEnding: boolean;
+}
+
+/** By the names of the applications. */
+export type TargetStates = ReadonlyMap<string, TargetState>;
+
+export type OpenPull = Pick<PullTarget, 'number' | 'title' | 'branch'>;
+
+/** The result of a check of the repository. */
+export interface BranchState {
+  readonly heads: ReadonlyMap<string, string>;
+  /** Undefined if they could not be read: a preview never goes for lack of an answer. */
+  readonly pulls: readonly OpenPull[] | undefined;
+}
+
+/** Brings the last attempt of each target up to date. */
+export function settledSource(source: Source, states: TargetStates): Source {
+  const settled = withTargets(source, (target) => {
+    const { app, turn } = states.get(target.app)!;
+    const last = target.attempts.at(-1);
+
+    return last === undefined ? target : withLast(target, settledAttempt(last, app, turn));
+  });
+
+  const hasNewRelease = settled.main.attempts.at(-1)?.release !== source.main.attempts.at(-1)?.release;
+  const options = hasNewRelease ? { ...source.options, domains: undefined, dropsVariables: undefined } : source.options;
+
+  const wantsPreviews = Boolean(source.previewsMax) && !source.isEnding && !isRemoved(source, states);
+  const pulls = wantsPreviews ? settled.pulls : settled.pulls.map(closed);
+
+  return { ...settled, options, pulls, ...(hasReleases(source, states) && { hasReleased: true }) };
+}
+
+function hasReleases({ main }: Source, states: TargetStates): boolean {
+  return Boolean(states.get(main.app)!.app?.releases.length);
+}
+
+function withLast<T extends Target>(target: T, attempt: Attempt): T {
+  return { ...target, attempts: [...target.attempts.slice(0, -1), attempt] };
+}
+
+function closed(pull: PullTarget): PullTarget {
+  return { ...pull, isClosed: true };
+}
+
+/** SOURCE-3: a push never brings a removed application back. */
+export function isRemoved(source: Source, states: TargetStates): boolean {
+  return source.hasReleased === true && !hasReleases(source, states);
+}
+
+/**
+ * Stores the heads and the open pull requests. SOURCE-4: a pull request counts only with a branch of the repository
+ * itself, and that branch gives its commit.
+ */
+export function withCheck(source: Source, { heads, pulls }: BranchState): Source {
+  const main = { ...source.main, head: heads.get(source.main.branch) };
+  if (pulls === undefined) return { ...source, main };
+
+  const open = pulls.filter(({ branch }) => heads.has(branch));
+  const isOpen = ({ number }: PullTarget): boolean => open.some((pull) => pull.number === number);
+  const present = open.map((pull): PullTarget => {
+    const known = source.pulls.find(({ number }) => number === pull.number);
+    const fresh = { app: `${main.app}-${environmentOfPull(pull.number)}`, attempts: [] };
+
+    // One that was opened again begins anew when its former preview is gone.
+    return known?.isClosed ? known : { ...(known ?? fresh), ...pull, head: heads.get(pull.branch) };
+  });
+
+  const gone = source.pulls.filter((pull) => !isOpen(pull)).map(closed);
+  return { ...source, main, pulls: [...present, ...gone].sort((a, b) => b.number - a.number) };
+}
+
+/** Returns the targets that need a try now: the branch first, then the newest pull requests that have room. */
+export function dueTargetsOf(source: Source, states: TargetStates): readonly Target[] {
+  if (source.isEnding || isRemoved(source, states)) return [];
+
+  const isDue = (target: Target): boolean => needsTry(target, states.get(target.app)!);
+  const hasPlace = (pull: PullTarget): boolean =>
+    states.get(pull.app)!.app?.expiresMs !== undefined || pull.attempts.at(-1)?.state === 'building';
+
+  const open = source.pulls.filter(({ isClosed }) => !isClosed);
+  const room = Math.max(0, (source.previewsMax ?? 0) - source.pulls.filter(hasPlace).length);
+  const newcomers = open.filter((pull) => !hasPlace(pull) && isDue(pull)).slice(0, room);
+
+  return [source.main, ...open.filter(hasPlace), ...newcomers].filter(isDue);
+}
+
+/** SOURCE-1, SOURCE-2: each new head is deployed once. So a rollback stays until the branch moves. */
+function needsTry({ head, attempts, isRequested }: Target, { app, turn, isEnding }: TargetState): boolean {
+  const last = attempts.at(-1);
+  if (head === undefined || isEnding || app?.isStopped) return false;
+  if (last === undefined) return true;
+  if (isDeploying(last)) return last.state === 'building' && turn.kind === 'lost';
+
+  return isRequested === true || last.commit.hash !== head;
+}
+
+/** Adds an attempt for the head of a target, or repeats the interrupted one. */
+export function withNextTry(
+  source: Source,
+  { app: name }: Target,
+  { app, turn, nowMs }: { readonly app: App | undefined; readonly turn: string; readonly nowMs: number },
+): Source {
+  const start = {
+    turn,
+    afterRelease: Math.max(0, ...(app?.releases ?? []).map(({ number }) => number)),
+    afterRolloutMs: app?.rollout?.beganMs,
+  };
+  let { count } = source;
+
+  const next = withTargets(source, (target) => {
+    if (target.app !== name) return target;
+
+    const last = target.attempts.at(-1);
+    const isInterrupted = last?.state === 'building';
+    if (isInterrupted && last.commit.hash === target.head && !target.isRequested)
+      return withLast(target, { ...last, ...start, tries: last.tries + 1 });
+
+    const replaced = { state: 'cancelled', problem: 'a later deployment has replaced it' } as const;
+    const earlier = isInterrupted ? withLast(target, { ...last, ...replaced }).attempts : target.attempts;
+    const commit = { hash: target.head! };
+    const attempt = { ...start, number: ++count, commit, state: 'building', beganMs: nowMs, tries: 1 } as const;
+    const unchangedTree = target.isRequested || !app?.live ? undefined : deployedTreeOf(last);
+    const kept = isPull(target) ? previewAttemptsKept : branchAttemptsKept;
+    const attempts = [...earlier, { ...attempt, unchangedTree, consent: target.consent }].slice(-kept);
+
+    return { ...target, isRequested: undefined, consent: undefined, attempts };
+  });
+
+  return { ...next, count };
+}
+
+/** It also counts after a rollback: a commit in another folder must not bring the rejected files back. */
+function deployedTreeOf(attempt: Attempt | undefined): string | undefined {
+  return attempt?.state === 'live' || attempt?.state === 'unchanged' ? attempt.tree : undefined;
+}
+
+/** Returns why the head of the branch does not run, if no deployment says that. */
+export function holdOf(source: Source, states: TargetStates): string | undefined {
+  const { app: name, attempts, head } = source.main;
+  const { app } = states.get(name)!;
+  if (source.isEnding) return 'it is no longer followed, and its previews are being removed';
+  if (isRemoved(source, states)) return `${name} is removed`;
+  if (app?.isStopped) return `${name} is stopped`;
+
+  const last = attempts.at(-1);
+  const deployed = attempts.findLast(({ state }) => state !== 'unchanged');
+  if (app === undefined || last?.commit.hash !== head || deployed?.state !== 'live') return undefined;
+
+  const live = releaseOf(app, app.live)?.commit;
+  return live?.hash === deployed.commit.hash && !live.hasChanges
+    ? undefined
+    : `v${app.live} serves in place of ${shortHashOf(deployed.commit.hash)}, so it waits for a new commit`;
+}
