@@ -67,6 +67,16 @@ async function bundle(name, input, external) {
   return output.flatMap(({ moduleIds }) => moduleIds ?? []);
 }
 
+/** Writes a program that a peer copies into a jail, with all its dependencies. Returns the ids of its modules. */
+async function bundleAlone(input, file) {
+  const build = await rolldown({ input, cwd: dist, platform: 'node' });
+
+  const { output } = await build.write({ file, format: 'esm', comments: false, codeSplitting: false });
+  await build.close();
+
+  return output[0].moduleIds;
+}
+
 /** Writes packages with their dependencies as one module that exports them by name. Returns the ids of its modules. */
 async function inline(sources, file) {
   const lines = Object.entries(sources).map(([name, source]) => `export { default as ${name} } from '${source}';`);
@@ -120,6 +130,7 @@ const bundled = [
   await bundle('runner', './apps/runner/main.js', isOtherPackage),
   await bundle('blocks', './apps/runner/blocks/main.js', isOtherPackage),
   await bundle('cli', './cli/commandLine.js', isOtherPackage),
+  await bundleAlone('./cli/planner/main.js', join(target, 'planner.mjs')),
 ];
 writeFileSync(
   join(target, 'LICENCES'),

@@ -83,6 +83,12 @@ export const clockDifferenceMsMax = 10_000;
 export const heartbeatMsMax = 120_000;
 /** Maximum size of the list of files that git prints. */
 export const gitBytesMax = 256 * 1024 * 1024;
+/** The characters of git's error output that are kept. */
+export const gitErrorLengthMax = 4_000;
+/** How long a command waits until the peers begin to deploy a commit. */
+export const requestWaitMsMax = 10 * 60_000;
+/** How often the size of a checkout is measured while it grows. */
+export const checkoutPollMs = 500;
 /** All peers follow the end of a rollout within this time. */
 export const peersFollowMs = 2_000;
 /** Number of files that are named if all together are too large. */
