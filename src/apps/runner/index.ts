@@ -1,5 +1,6 @@
 /** The process beside a peer that runs the instances of applications, and proxies requests to them. */
 
+export { buildFolder } from './build/index.ts';
 export { archivedAttributes, attributesWithin, FileTree, writeAttributes } from './copier/index.ts';
 export {
   blobFolderOf,
@@ -60,6 +61,7 @@ export type {
   RunnerSettings,
   StateReport,
   TaskOrder,
+  WebhookSecrets,
 } from './messages.ts';
 export { type ImageTrial, writeLocalCopy } from './postgres/index.ts';
 export { buildCommand, pack, unpack } from './release/index.ts';

@@ -175,6 +175,10 @@ const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${ap
 const proxies = new TrustedProxies(settings.trustedProxies);
 const ingress = new Ingress((app) => tasks.backendsOf(app), links, requests, proxies, clients);
 ingress.onFault = onFault;
+ingress.webhooks.host = {
+  lookUp: () => send({ kind: 'webhookLookup' }),
+  onWebhook: (app) => send({ kind: 'webhook', app }),
+};
 ingress.containers.pass = (client, target) => tcpRouter.passFromOutside(client, target);
 publicPorts.intercept = ingress.openPublished();
 const { listeners } = ingress;
@@ -280,6 +284,7 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     return;
   }
 
+  if (order.kind === 'webhookSecrets') return ingress.webhooks.onSecrets(order.secrets);
   if (order.kind === 'data') return data.follow(order);
   if (order.kind === 'input') {
     void tasks.read(order).then(() => send({ kind: 'command', id: order.id, hasRead: true }));

@@ -50,6 +50,15 @@ export interface CommandRoute {
   readonly address?: LocalAddress | undefined;
 }
 
+/** The answer to `webhookLookup`: the secrets of the followed branches by application; missing: they cannot be read. */
+export interface WebhookSecrets {
+  readonly kind: 'webhookSecrets';
+  readonly secrets?: readonly (readonly [string, string])[] | undefined;
+}
+
+/** `webhook`: one with a valid signature has arrived. */
+export type WebhookMessage = { readonly kind: 'webhookLookup' } | { readonly kind: 'webhook'; readonly app: string };
+
 /** A command that an operator runs once, beside the instances of an application. */
 export interface CommandOrder {
   readonly kind: 'command';
@@ -94,6 +103,7 @@ export interface DataReport {
 export type PeerMessage =
   | TaskOrder
   | CommandRoute
+  | WebhookSecrets
   | CommandOrder
   | Job
   | ClientEvent
@@ -144,6 +154,7 @@ export type RunnerMessage =
   | JobReport
   | DataReport
   | StreamRequest
+  | WebhookMessage
   | { readonly kind: 'heartbeat'; readonly requests: readonly RequestCounts[] }
   | { readonly kind: 'fault'; readonly text: string };
 

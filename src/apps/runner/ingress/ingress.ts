@@ -38,6 +38,7 @@ import { type Choice, choose, chooseHere, isRemote, type Target } from './target
 import { TrustedProxies } from './trustedProxies.ts';
 import { passUpgrade } from './upgrade.ts';
 import { VideoProxy } from './videoProxy.ts';
+import { isWebhook, Webhooks } from './webhooks/webhooks.ts';
 
 /** A request on its way to an instance. */
 interface ProxiedRequest extends GuardedRequest {
@@ -70,6 +71,7 @@ export class Ingress {
   readonly outcomes = new RequestOutcomes();
   readonly releases = new ReleaseWatch();
   readonly listeners = new Listeners();
+  readonly webhooks = new Webhooks();
   readonly overload: OverloadGuard;
   readonly video: VideoProxy;
   /** Gets each exception for which a request was aborted. */
@@ -114,13 +116,14 @@ export class Ingress {
       const challenge = this.certificates.challengeResponse(request.url);
       const location = this.#redirectOf(request, isRedirected);
       if (challenge !== undefined) response.end(challenge);
+      else if (isWebhook(request)) this.webhooks.serve(request, response);
       else if (location !== undefined) response.writeHead(308, { location }).end();
       else this.overload.connections.onRequest(response, () => handlers.request(request, response));
     };
 
     // A browser tries the next address after a refused connection, but not after 503.
     const onEarlyRequest: Handlers['request'] = (request, response) => {
-      if (this.#hasRoutes) return onRequest(request, response);
+      if (this.#hasRoutes || isWebhook(request)) return onRequest(request, response);
 
       void this.#untilRoutes(response).then(() => isOver(response) || onRequest(request, response));
     };

@@ -48,3 +48,12 @@ export const abandonedAfterMs = 1_500;
 export const stalledAfterMs = 70_000;
 /** The longest long poll for which that time is raised. */
 export const longPollMsMax = 900_000;
+
+/** The body of a webhook, which GitHub limits to 25 MB, and the time for it. */
+export const webhookBytesMax = 32 * 1024 * 1024;
+export const webhookMsMax = 30_000;
+/** The webhooks that an ingress reads at once. */
+export const webhooksMax = 64;
+/** The peer is asked for their secrets at most this often, and has the second time to answer. */
+export const webhookSecretsKeptMs = 1_000;
+export const webhookLookupMsMax = 5_000;

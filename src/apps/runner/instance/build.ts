@@ -55,7 +55,8 @@ export class Build {
       ...identityVariables(this.task, noRelease),
     };
 
-    const request = { release: folder, hasFixedPath, home, env, isBuilding: true };
+    const isNobody = this.task.needsKnownUser === true && hasFixedPath;
+    const request = { release: folder, hasFixedPath, home, env, isBuilding: true, isNobody };
     this.#group = this.#machine.start({ ...this.#owner, command }, request, (chunk, isError) =>
       show((isError ? errors : output).add(chunk), isError),
     );

@@ -58,6 +58,8 @@ export interface BuildTask extends Pick<Assignment, 'app' | 'id' | 'command'> {
   readonly folder: string;
   /** The opened values that it gets as variables. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** It runs `ssh`, which refuses a user without an entry in `/etc/passwd`. */
+  readonly needsKnownUser?: true;
 }
 
 /** A command of an operator in a running instance. */

@@ -44,7 +44,7 @@ import type { OwnAddresses } from './ownAddresses.ts';
 import { ReleaseArchives } from './releaseArchives.ts';
 import { RunnerData } from './runnerData.ts';
 import type { RunnerHeartbeats } from './runnerHeartbeats.ts';
-import { type Client, RunnerProcess } from './runnerProcess.ts';
+import { type Client, RunnerProcess, type WebhookHost } from './runnerProcess.ts';
 import { commandTaskOf, type LocalValues, taskOf } from './tasks.ts';
 
 const idle: StateReport = {
@@ -84,6 +84,8 @@ export interface Clearance {
   request(): Promise<boolean>;
 }
 
+/** No application has this name. */
+const plannerUser = '_planner';
 const unclearedText = 'this peer cannot reach the store: try again';
 
 /** Runs instances as processes on this machine. It fetches their files, and starts with the first application. */
@@ -97,6 +99,7 @@ export class HostRunner implements Runner {
   clearance: Clearance | undefined;
   nextTimerMs: Runner['nextTimerMs'];
   beginGuardWork: Runner['beginGuardWork'];
+  webhookHost: WebhookHost | undefined;
   readonly #fetching = new Map<string, Promise<void>>();
   #store: AppStore | undefined;
   #log: Log | undefined;
@@ -432,6 +435,14 @@ export class HostRunner implements Runner {
     return this.#running().run({ ...task, kind: 'build', id }, client);
   }
 
+  /** Runs the planner like a build. Its user is that of no application, because it gets the logins of repositories. */
+  async plan(command: string, folder: string, client: Client): Promise<number> {
+    if (!(await this.#awaitClearance())) throw new Error(unclearedText);
+
+    const task = { kind: 'build', app: plannerUser, id: `plan-${randomUUID()}`, command, folder } as const;
+    return this.#running().run({ ...task, secrets: {}, needsKnownUser: true }, client);
+  }
+
   stop(): void {
     this.#isOver = true;
     this.#process?.stop();
@@ -448,6 +459,7 @@ export class HostRunner implements Runner {
     };
     this.#process = new RunnerProcess(this.#init.settings, this.sockets, onChange, warn);
     this.#process.onFault = (text) => this.#log?.note('error', 'ingress', () => text);
+    this.#process.webhookHost = () => this.webhookHost;
     this.#process.onData = (report) =>
       this.data.onReport(report && { ...report, relay: this.#advertised(report.relay) });
     return this.#process;

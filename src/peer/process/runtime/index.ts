@@ -6,4 +6,4 @@ export { buildName } from './buildFolders.ts';
 export type { InputOutcome } from './clientCommand.ts';
 export { type Clearance, HostRunner, type SavedImage } from './hostRunner.ts';
 export { RunnerData } from './runnerData.ts';
-export { type Client, printLine } from './runnerProcess.ts';
+export { type Client, printLine, type WebhookHost } from './runnerProcess.ts';

@@ -16,6 +16,7 @@ import type {
   StateReport,
   TaskOrder,
   TerminalRequest,
+  WebhookSecrets,
 } from '../../../apps/runner/index.ts';
 import { failure } from '../../../foundation/base/index.ts';
 import { runnerRestartMs } from '../core/limits.ts';
@@ -45,6 +46,12 @@ export interface Client {
   readonly terminal?: TerminalRequest | undefined;
 }
 
+/** The part of the peer that knows the followed branches. */
+export interface WebhookHost {
+  readSecrets(): Promise<WebhookSecrets['secrets']>;
+  onWebhook(app: string): void;
+}
+
 export function printLine({ print }: Client, line: string): Promise<void> {
   return print({ bytes: Buffer.from(`${line}\n`).toString('base64'), isError: false });
 }
@@ -70,6 +77,7 @@ export class RunnerProcess {
   onData: (report: MachineData | undefined) => void = () => undefined;
   /** Gets the stack of an exception that the runner has survived. */
   onFault: (text: string) => void = () => undefined;
+  webhookHost: () => WebhookHost | undefined = () => undefined;
 
   /** `warn` gets a sentence when applications cannot be served at this peer. */
   constructor(settings: RunnerSettings, sockets: RunnerSockets, changed: () => void, warn: (problem: string) => void) {
@@ -165,6 +173,8 @@ export class RunnerProcess {
       if (message.kind === 'heartbeat') return this.heartbeats.add(message.requests);
       if (message.kind === 'fault') return this.onFault(message.text);
       if (message.kind === 'data') return this.onData(message.data);
+      if (message.kind === 'webhook') return this.webhookHost()?.onWebhook(message.app);
+      if (message.kind === 'webhookLookup') return this.#sendWebhookSecrets(child);
 
       if (message.problem !== this.#report.problem && message.problem !== '') this.#warn(message.problem);
       const isNews = textOfState(message) !== textOfState(this.#report);
@@ -178,6 +188,12 @@ export class RunnerProcess {
     this.#sockets.attach(child);
     if (child.connected) for (const message of [this.#order, this.#commandRoute]) child.send(message);
     return child;
+  }
+
+  async #sendWebhookSecrets(child: ChildProcess): Promise<void> {
+    const message: WebhookSecrets = { kind: 'webhookSecrets', secrets: await this.webhookHost()?.readSecrets() };
+
+    if (child.connected) child.send(message, () => undefined);
   }
 
   #ended(how: string): void {
