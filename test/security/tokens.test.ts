@@ -93,6 +93,7 @@ test('TOKEN-1: no operation lets a token read, enter or change another applicati
     'GET /points',
     'GET /removed-apps',
     'GET /status',
+    'GET /sources',
     'GET /updates',
     'POST /operations/cancel',
   ];

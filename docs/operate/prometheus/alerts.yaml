@@ -634,6 +634,22 @@ groups:
         annotations:
           summary: "Selfman: the certificate of the system itself is 19 years old."
           description: selfman status has the cause. Replace it before then with selfman ca rotate.
+      - alert: SelfmanGitUnreadable
+        expr: (max by (job, subject, app) (selfman_condition{kind="git"} or (ALERTS{alertname="SelfmanGitUnreadable", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="git"} or (ALERTS{alertname="SelfmanGitUnreadable", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanGitUnreadable", alertstate="firing"})
+        for: 1800s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the last request to the repository of a followed branch, or to its API, has failed."
+          description: selfman status has the cause. Check the host. If the token or the branch has changed, run selfman git follow again.
+      - alert: SelfmanPushFailed
+        expr: (max by (job, subject, app) (selfman_condition{kind="push"} or (ALERTS{alertname="SelfmanPushFailed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="push"} or (ALERTS{alertname="SelfmanPushFailed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanPushFailed", alertstate="firing"})
+        for: 0s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: the deployment of the newest commit of a followed branch has failed."
+          description: selfman status has the cause. selfman git log {{ $labels.app }} shows why. Push a fix, or run selfman git deploy {{ $labels.app }}.
       - alert: SelfmanTokenExpiring
         expr: (max by (job, subject, app) (selfman_condition{kind="token"} or (ALERTS{alertname="SelfmanTokenExpiring", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="token"} or (ALERTS{alertname="SelfmanTokenExpiring", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanTokenExpiring", alertstate="firing"})
         for: 0s

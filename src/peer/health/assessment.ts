@@ -19,6 +19,7 @@ const sourceNames: Readonly<Record<keyof StoredSources, string>> = {
   quarantines: 'quarantines',
   workflows: 'operations',
   updates: 'updates',
+  sources: 'followed branches',
 };
 
 /** Returns the health of the system. */

@@ -11,6 +11,7 @@ import type {
   RepositoryReport,
   SelfTestProblem,
   ServerReport,
+  SourceReport,
   StatusReport,
   StreamReport,
   SurgeReport,
@@ -129,6 +130,7 @@ export interface StoredSources {
   /** Only the workflows in progress. */
   readonly workflows: readonly OperationReport[];
   readonly updates: readonly AppUpdatesReport[];
+  readonly sources: readonly SourceReport[];
 }
 
 /** The inputs of the table. Each row reads one. */
@@ -155,6 +157,7 @@ export const unknownSources: StoredObservation = {
   quarantines: undefined,
   workflows: undefined,
   updates: undefined,
+  sources: undefined,
 };
 
 /** The sources of a system that has stored none. */
@@ -170,6 +173,7 @@ export const emptySources: StoredObservation = {
   quarantines: [],
   workflows: [],
   updates: [],
+  sources: [],
 };
 
 /** The facts that all rows may use. */

@@ -29,6 +29,10 @@ const updateDueFor = (days: number) => {
   const update = { changes, state: 'blocked', reason: 'a peer is absent', dueMs: nowMs - days * dayMs };
   return { sources: { updates: [{ app: 'shop', mode: 'act', updates: [update] }] } };
 };
+const failedPush = { commit: { hash: '0123456789abcdef' }, state: 'failed', problem: 'no module' };
+const followed = (report: object) => ({
+  sources: { sources: [{ app: 'shop', branch: 'main', deployments: [], ...report }] },
+});
 const token = (daysLeft: number, days = 90) => ({
   sources: {
     tokens: [{ name: 'ci', createdMs: nowMs + (daysLeft - days) * dayMs, expiresMs: nowMs + daysLeft * dayMs }],
@@ -203,6 +207,8 @@ const cases: [string, string, Fault][] = [
   ],
   ['certificate-expired/example.org', 'has expired', { certificate: { expiresMs: nowMs } }],
   ['authority', 'It expires.', { machine: { authorityWarning: 'It expires.' } }],
+  ['git/shop', 'follows main, but it has no branch', followed({ problem: 'it has no branch' })],
+  ['push/shop', '0123456789 of main is not deployed: no module', followed({ deployments: [failedPush] })],
   ['token/ci', 'expires on 2027-01-15', token(14)],
   ['token/ci', 'expired on 2026-12-18', token(-14, 29)],
   ['dns', 'follow the peers: refused', { sources: { dns: { problem: 'refused' } } }],
@@ -309,6 +315,10 @@ test.each<[string, Fault]>([
   ['one other clock that is wrong', { machine: { clocks: clocksAt(dayMs, 0) } }],
   ['the certificate of a former domain', { certificate: { domain: 'old.example.org', expiresMs: 1 } }],
   ['a disk that lasts 15 days', fillingWith(15)],
+  [
+    'a failed push that a later one has fixed',
+    followed({ deployments: [failedPush, { ...failedPush, state: 'live' }] }),
+  ],
   ['a token with 15 days left', token(15)],
   ['a token that expired 15 days ago', token(-15)],
   ['a token that was made for 28 days', token(1, 28)],

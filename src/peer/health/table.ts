@@ -15,6 +15,7 @@ import { machineRows } from './rows/machines.ts';
 import { maintenanceRows } from './rows/maintenance.ts';
 import { peerRows } from './rows/peers.ts';
 import { repositoryRows } from './rows/repository.ts';
+import { sourceRows } from './rows/sources.ts';
 import { streamRows } from './rows/streams.ts';
 import { tokenRows } from './rows/tokens.ts';
 import { updateRows } from './rows/updates.ts';
@@ -32,6 +33,7 @@ export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
   Isolation: confinementRows,
   Backups: [...backupRows, ...repositoryRows],
   Certificates: certificateRows,
+  'Followed branches': sourceRows,
   Tokens: tokenRows,
   DNS: dnsRows,
   Video: streamRows,

@@ -46,6 +46,7 @@ import { repositorySources } from './recovery/index.ts';
 import { repositoryFolderIn } from './repository/index.ts';
 import type { SecurityHost } from './security/index.ts';
 import { expelledText, isOpen, PeerKeyService } from './security/index.ts';
+import { Sources } from './sources/index.ts';
 import { folderNote, localAddress, type PeerParts, reasonAgainst, startPeer } from './startup/index.ts';
 import { CachedReport, statusReport } from './status/index.ts';
 import { planThreads } from './threads/index.ts';
@@ -72,6 +73,7 @@ export class Peer {
   readonly #data: HostedData;
   readonly #longOperations: LongOperations;
   readonly #updateLoop: UpdateLoop;
+  readonly #sources: Sources;
   readonly #streams: HostedStreams;
   readonly #health: HealthService;
   readonly #fetch: PeerFetch;
@@ -132,6 +134,7 @@ export class Peer {
     this.#streams = new HostedStreams({ name: this.name, options, runtime, root, log }, parts.startupStatus.joined);
     this.#longOperations = this.#createLongOperations(manager);
     this.#updateLoop = this.#createUpdateLoop(manager);
+    this.#sources = this.#createSources(manager);
     this.#upkeep = this.#createUpkeep();
 
     this.#stopping = new Promise((resolve) => {
@@ -207,6 +210,7 @@ export class Peer {
       apps: peer.#apps,
       longOperations: peer.#longOperations,
       updateLoop: peer.#updateLoop,
+      sources: peer.#sources,
       streams: peer.#streams,
       status: peer.#status,
       ...peer.#upkeep,
@@ -423,6 +427,21 @@ export class Peer {
     return loop;
   }
 
+  #createSources(manager: MaintenanceTerm): Sources {
+    const { root, runtime, options, platform } = this.#parts;
+
+    const sources = new Sources({
+      root,
+      runtime,
+      apps: this.#apps,
+      policy: this.#policy,
+      manager,
+      log: platform.world.log,
+    });
+    if (options.holds) sources.start();
+    return sources;
+  }
+
   #createUpkeep(): Pick<PeerServices, 'maintenance' | 'machine'> {
     const { root, platform, network } = this.#parts;
     const access = { root, network, status: this.#status, health: this.#health, apps: this.#apps, fetch: this.#fetch };
@@ -470,6 +489,7 @@ export class Peer {
     this.#backupStatus.stop();
     this.#longOperations.stop();
     this.#updateLoop.stop();
+    this.#sources.stop();
     this.#repository.stop();
     this.#upkeep.machine.stop();
     this.#upkeep.maintenance.stop();

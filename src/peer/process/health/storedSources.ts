@@ -9,6 +9,7 @@ import type { HostedApps } from '../hosting/index.ts';
 import type { LongOperations } from '../longOperations/index.ts';
 import type { AppLoops, LoopAdmin } from '../loops/index.ts';
 import { Tokens } from '../security/index.ts';
+import type { Sources } from '../sources/index.ts';
 import type { CachedReport } from '../status/index.ts';
 import type { HostedStreams } from '../video/index.ts';
 import { storedSourceMsMax } from './limits.ts';
@@ -24,6 +25,7 @@ export interface RecordReaders {
   readonly appLoops: AppLoops;
   readonly loops: LoopAdmin;
   readonly longOperations: LongOperations;
+  readonly sources: Sources;
 }
 
 /** Reads the sources of the health table that are in the store. Concurrent callers share one read. */
@@ -60,6 +62,7 @@ export class StoredSources {
       return { ...unknownSources, backups: lastBackups };
 
     const readingUpdates = valueIn(peer.longOperations.updates.list());
+    const readingSources = valueIn(peer.sources.list());
     const [all, backups, repository, certificates, tokens, dns, streams, components, quarantines, workflows] =
       await Promise.all([
         valueIn(peer.apps.list()),
@@ -92,6 +95,7 @@ export class StoredSources {
       quarantines,
       workflows,
       updates,
+      sources: await readingSources,
     };
   }
 }

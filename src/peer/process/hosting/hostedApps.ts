@@ -236,9 +236,20 @@ export class HostedApps {
   /** Builds the files, if `build` says how, and deploys them. Returns the number of the release. */
   deploy(name: string, request: Deployment & DeployOptions, client: Client): Promise<Result<number, string>> {
     const turn = new Turn(this.#root, { app: name, kind: 'deployment', by: request.by, step: 'building' });
+
+    return turn.during(() => this.deployInTurn(name, request, client, turn));
+  }
+
+  /** The same for a caller that has taken its turn before it had the files. */
+  deployInTurn(
+    name: string,
+    request: Deployment & DeployOptions,
+    client: Client,
+    turn: Turn,
+  ): Promise<Result<number, string>> {
     const left = AbortSignal.any([client.left, turn.signal]);
 
-    return turn.during(() => this.#deploy(name, { ...request, turn: turn.id }, { ...client, left }, turn));
+    return this.#deploy(name, { ...request, turn: turn.id }, { ...client, left }, turn);
   }
 
   /** Sets secrets in the order of their requests. `id`: see `TurnRequest`. */
@@ -393,6 +404,11 @@ export class HostedApps {
     const remove = () => (isFinal ? this.removal.forget(name) : this.removal.remove(name, by));
     const removed = ended.value ? success<Changed>({ wasPreview: true }) : await remove();
     return removed.ok && dropped.length > 0 ? success({ ...removed.value, dropped }) : removed;
+  }
+
+  /** Removes a preview with its data, and leaves any other application alone. */
+  removePreview(name: string): Promise<Result<boolean, string>> {
+    return this.#previewRemoval.end(name);
   }
 
   /** Restarts one service, or without a name all. */

@@ -21,6 +21,7 @@ import type { Monitor } from '../monitor/index.ts';
 import type { NetworkService } from '../network/index.ts';
 import type { SystemPolicy } from '../records/index.ts';
 import type { PeerSecurity } from '../security/index.ts';
+import type { Sources } from '../sources/index.ts';
 import type { CachedReport } from '../status/index.ts';
 import type { UpdateLoop } from '../updates/index.ts';
 import type { HostedStreams } from '../video/index.ts';
@@ -40,6 +41,7 @@ export interface PeerServices {
   readonly data: HostedData;
   readonly longOperations: LongOperations;
   readonly updateLoop: UpdateLoop;
+  readonly sources: Sources;
   readonly streams: HostedStreams;
   readonly backups: BackupStatus;
   readonly repository: RepositoryService;

@@ -1,5 +1,4 @@
 import type { Context } from 'hono';
-import { z } from 'zod';
 import {
   appNamePattern,
   countAdvice,
@@ -7,20 +6,19 @@ import {
   planSchema,
   valuesSchema,
 } from '../../../apps/hosting/document/index.ts';
-import {
-  type AppPlan,
-  addressesIn,
-  archivePartBytes,
-  releaseBytesMax,
-  releaseValuePrefix,
-} from '../../../apps/hosting/index.ts';
-import { kindOf } from '../../../apps/hosting/service/index.ts';
+import { archivePartBytes, releaseBytesMax, releaseValuePrefix } from '../../../apps/hosting/index.ts';
 import type { Output } from '../../../apps/runner/index.ts';
 import { attempt, failure, type Result, success } from '../../../foundation/base/index.ts';
 import { type Changed, type DeployLine, previewSecondsMax } from '../../../management/httpApi/index.ts';
 import { appSetupMsMax, secretsBytesMax } from '../core/limits.ts';
 import { unreachable } from '../core/recordStore.ts';
-import type { DeployOptions, HostedApps, SecretChanges } from '../hosting/index.ts';
+import {
+  type DeployOptions,
+  type DeployRights,
+  type HostedApps,
+  parseSecrets,
+  refusalOfPlan,
+} from '../hosting/index.ts';
 import {
   changeIdOf,
   changeResponse,
@@ -54,15 +52,6 @@ import { whenFree } from '../workflows/index.ts';
 const change = { role: 'operate', needsDeployKey: true, forTokens: 'app' } as const;
 /** The code of an application can reach all keys. */
 export const codeChange = { ...change, keys: 'all' } as const;
-
-/** The values of secrets by their names; null removes one. */
-const secretsSchema = z.record(
-  z.string(),
-  z
-    .string()
-    .nullable()
-    .transform((value) => value ?? undefined),
-);
 
 const lifeSeconds = checked('SECONDS', (text) =>
   /^[1-9]\d*$/.test(text) && +text <= previewSecondsMax ? +text : undefined,
@@ -310,8 +299,20 @@ export async function replyTo(result: Result<Changed, string> | Promise<Result<C
   return changeResponse(await result);
 }
 
+export function deployRightsOf(context: Context): DeployRights {
+  return { isAdmin: isAdmin(context), isToken: tokenOf(context) !== undefined };
+}
+
+/** Returns a function that sends output as lines of text. A character may span two pieces. */
+export function textPrinterOf(say: (line: DeployLine) => Promise<void>): Client['print'] {
+  const decoder = new TextDecoder();
+
+  return ({ bytes }: Output) =>
+    say({ kind: 'text', text: decoder.decode(Buffer.from(bytes, 'base64'), { stream: true }) });
+}
+
 async function setSecrets(apps: HostedApps, context: Context): Promise<Response> {
-  const values = secretsIn(await context.req.text());
+  const values = parseSecrets(await context.req.text());
   if (!values.ok) return changeResponse(values);
 
   const request = {
@@ -321,20 +322,6 @@ async function setSecrets(apps: HostedApps, context: Context): Promise<Response>
     id: changeIdOf(context),
   };
   return replyTo(apps.setSecrets(nameOf(context), request, waiterOf(context)));
-}
-
-function secretsIn(json: string): Result<SecretChanges, string> {
-  if (Buffer.byteLength(json) > secretsBytesMax) return failure(`they have more than ${secretsBytesMax} bytes`);
-
-  const values = secretsSchema.safeParse(valueIn(json));
-  if (!values.success) return failure('the body is no JSON object with a text or null for each name');
-
-  const reserved = Object.keys(values.data).find((secret) => secret.startsWith(releaseValuePrefix));
-  if (reserved !== undefined)
-    return failure(`names that begin with ${releaseValuePrefix} are reserved. Rename ${reserved}`);
-
-  const binary = Object.keys(values.data).find((secret) => values.data[secret]?.includes('\0'));
-  return binary === undefined ? success(values.data) : failure(`${binary} has a zero byte, which no variable can hold`);
 }
 
 /** Parses JSON. Returns undefined if it is invalid. */
@@ -372,19 +359,17 @@ async function deploy(
     return reply(`Invalid values. Use texts whose names begin with ${releaseValuePrefix}.`, 400);
 
   const secretsText = form?.fields.get('secrets');
-  const given = secretsText === undefined ? undefined : secretsIn(secretsText);
+  const given = secretsText === undefined ? undefined : parseSecrets(secretsText);
   if (given?.ok === false) return reply(`Invalid secrets: ${given.error}.`, 400);
 
-  const refusal = await refusalOfPlan(peer, parsed.data, mayUpgrade, context);
+  const refusal = await refusalOfPlan(apps, name, parsed.data, { ...deployRightsOf(context), mayUpgrade });
   if (refusal !== undefined) return reply(refusal, 403);
 
   const build = form?.fields.get('build') ?? '';
   const secrets = given && { values: given.value, isAdmin: isAdmin(context) };
 
   return lines(context, async (say, left) => {
-    const decoder = new TextDecoder();
-    const print = ({ bytes }: Output): Promise<void> =>
-      say({ kind: 'text', text: decoder.decode(Buffer.from(bytes, 'base64'), { stream: true }) });
+    const print = textPrinterOf(say);
     const request = { plan: parsed.data, build, packed, values, secrets, by: requesterOf(context), ...options };
     const begun =
       (isRehearsal || mayUpgrade) &&
@@ -395,32 +380,6 @@ async function deploy(
     if (done.ok && copiesData) for (const line of await beginCopy(peer, context)) await say(line);
     await say(done.ok ? { kind: 'release', release: done.value } : { kind: 'error', error: done.error });
   });
-}
-
-/** Returns why the client may not deploy a plan, as a sentence. */
-async function refusalOfPlan(
-  { apps }: PeerServices,
-  plan: AppPlan,
-  mayUpgrade: boolean,
-  context: Context,
-): Promise<string | undefined> {
-  const name = nameOf(context);
-
-  if (!isAdmin(context)) {
-    if (plan.services.some(({ isolation }) => isolation === 'none'))
-      return 'Only an administrator may deploy services with isolation: none.';
-
-    // PG-14: the superuser loads the dump, and so runs the functions of the application.
-    if (mayUpgrade && plan.services.some((one) => kindOf(one) === 'postgres' && one.container === undefined))
-      return 'Only an administrator may upgrade a database of store: postgres.';
-
-    // The live release would return to the files that a failing one has written.
-    const problem = await apps.admin.openFolderProblem(name);
-    if (problem !== undefined) return `Nothing was deployed: ${problem}.`;
-  }
-
-  const taken = tokenOf(context) && (await apps.domains.takenByName(name, addressesIn(plan)));
-  return taken && `A token may not deploy this: ${taken}.`;
 }
 
 /** Begins a rehearsal, or an upgrade of databases. Returns undefined if an ordinary deployment will do. */

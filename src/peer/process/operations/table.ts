@@ -19,6 +19,7 @@ import { peerOperations } from './peerOperations.ts';
 import { pointOperations } from './pointOperations.ts';
 import { policyOperations } from './policyOperations.ts';
 import { securityOperations } from './securityOperations.ts';
+import { sourceOperations } from './sourceOperations.ts';
 import { streamOperations } from './streamOperations.ts';
 import { tokenOperations } from './tokenOperations.ts';
 import { updateOperations } from './updateOperations.ts';
@@ -36,6 +37,7 @@ export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {
   Loops: loopOperations,
   Security: [...securityOperations, ...tokenOperations],
   Applications: appOperations,
+  'Branches and pasted files': sourceOperations,
   'Restore points': pointOperations,
   Updates: updateOperations,
   'Long operations': longOperationRoutes,

@@ -1,8 +1,10 @@
 import {
   type App,
   operatorStop,
+  type Source,
   stoppingStoresOf,
   storeStopOf,
+  targetsOf,
   withRestoredClaims,
 } from '../../../apps/hosting/index.ts';
 import { textOfBytes } from '../../../foundation/base/index.ts';
@@ -11,7 +13,7 @@ import type { SystemRecord } from '../../../management/backup/index.ts';
 import { areLibraries } from '../../../redis/gateway/index.ts';
 import { isSavedRecord, systemRecords } from '../../../store/records/index.ts';
 
-const { policy, holds, decisions, decisionCount, apps, files, functions, peers, invitations } = systemRecords;
+const { policy, holds, decisions, decisionCount, apps, files, functions, peers, invitations, sources } = systemRecords;
 
 /** The records of the system that a restore must respect. */
 interface PresentSystem {
@@ -33,6 +35,7 @@ const replaced: RecordRule['merged'] = (_present, saved) => saved;
 const rules: readonly RecordRule[] = [
   { of: policy, isValid: isPolicy, merged: replaced },
   { of: holds, isValid: isListOfNames, merged: replaced },
+  { of: sources, isValid: isSource, merged: replaced },
   { of: functions, isValid: areLibraries, merged: replaced },
   { of: decisions, isValid: isDecision, merged: (present, saved) => present ?? saved },
   // The next decision gets a number that neither system has used.
@@ -56,7 +59,7 @@ export function isOfFiles({ name }: Pick<SystemRecord, 'name'>): boolean {
 
 /** Whether a record says what runs on the peers. */
 export function isOfApps({ name }: Pick<SystemRecord, 'name'>): boolean {
-  return apps.matches(name) || files.matches(name);
+  return apps.matches(name) || files.matches(name) || sources.matches(name);
 }
 
 function ruleOf(name: string): Omit<RecordRule, 'of'> {
@@ -104,6 +107,11 @@ function stopped(app: App): App {
   const stores = stoppingStoresOf(app).map(storeStopOf);
 
   return { ...app, isStopped: true, stops: [own, ...saved.filter(({ owner }) => stores.includes(owner))], rollout };
+}
+
+function isSource(value: unknown): boolean {
+  const source = value as Source;
+  return typeof source.url === 'string' && targetsOf(source).every(({ attempts }) => Array.isArray(attempts));
 }
 
 function isListOfNames(value: unknown): boolean {

@@ -11,6 +11,7 @@ const prefixes = [
   systemRecords.acmeAccount.name,
   systemRecords.streams.prefix,
   systemRecords.repository.name,
+  systemRecords.sources.prefix,
 ];
 
 /** Seals values of earlier authorities again, one record at a time. Resolves with the number of changed records. */

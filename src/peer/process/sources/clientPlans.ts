@@ -1,0 +1,134 @@
+import { composeFileNames } from '../../../apps/hosting/document/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import type { FilesRequest, PlanReport, SourceRequest } from '../../../management/httpApi/index.ts';
+import { unreachable } from '../core/recordStore.ts';
+import type { DeployRights, HostedApps } from '../hosting/index.ts';
+import { type AppStore, type Client, printLine } from '../runtime/index.ts';
+import { clientPlansMax, sourceRequestBytesMax } from './limits.ts';
+import { branchRights, type Planned } from './projectPlanner.ts';
+import { type AccessParts, reachBranch } from './repositoryAccess.ts';
+import { optionsIn } from './sourceRequest.ts';
+
+export interface ClientPlansInit extends AccessParts {
+  readonly apps: Pick<HostedApps, 'deploy' | 'admin'>;
+  readonly store: Pick<AppStore, 'apps' | 'readFiles'>;
+}
+
+export interface Requester extends DeployRights {
+  readonly by: string;
+}
+
+const busy = 'This peer is reading other projects. Try again in a minute.';
+
+/** Plans for clients that have no files of their own, such as the console. */
+export class ClientPlans {
+  readonly #init: ClientPlansInit;
+  #running = 0;
+
+  constructor(init: ClientPlansInit) {
+    this.#init = init;
+  }
+
+  /** Says what a deployment would run. It changes no application. */
+  async check(
+    app: string,
+    request: SourceRequest | FilesRequest,
+    rights: DeployRights,
+    left: AbortSignal,
+  ): Promise<PlanReport> {
+    const { deployKey, ...planned } = await this.#limited(() =>
+      'files' in request ? this.#planFiles(app, request, rights, left) : this.#planBranch(app, request, left),
+    );
+    const { commit } = planned;
+    if (planned.kind !== 'plan')
+      return { isValid: false, text: 'text' in planned ? planned.text : '', commit, deployKey };
+
+    const { plan, secrets } = planned.deployment;
+    const checked = await this.#init.apps.admin.check(app, plan, Object.keys(secrets?.values ?? {}));
+
+    return checked.ok
+      ? { isValid: true, text: planned.text, commit, deployKey }
+      : { isValid: false, text: `It cannot be deployed: ${checked.error}.`, commit, deployKey };
+  }
+
+  /** Deploys pasted files. Returns the number of the release. */
+  async deploy(
+    app: string,
+    request: FilesRequest,
+    requester: Requester,
+    client: Client,
+  ): Promise<Result<number, string>> {
+    const planned = await this.#limited(() => this.#planFiles(app, request, requester, client.left));
+    if (planned.kind !== 'plan') {
+      await printLine(client, 'text' in planned ? planned.text : '');
+      return failure(planned.kind === 'invalid' ? 'the files are invalid' : 'the files cannot be read now');
+    }
+
+    for (const line of planned.notes) await printLine(client, line);
+    return this.#init.apps.deploy(app, { ...planned.deployment, by: requester.by }, client);
+  }
+
+  /** Returns the Compose file of the newest release, if that is all that the release has and no commit is its origin. */
+  async readFiles(name: string): Promise<Result<Pick<FilesRequest, 'files'>, string>> {
+    const { store } = this.#init;
+    const all = await store.apps();
+    if (all === undefined) return failure(unreachable);
+
+    const release = all.find((app) => app.name === name)?.releases.at(-1);
+    if (release === undefined || release.commit !== undefined || release.bytes > sourceRequestBytesMax)
+      return success({ files: {} });
+
+    const packed = await store.readFiles(release.files);
+    return packed === undefined ? failure(unreachable) : success({ files: await onlyComposeFileIn(packed) });
+  }
+
+  #planFiles(app: string, request: FilesRequest, rights: DeployRights, left: AbortSignal): Promise<Planned> {
+    const project = { kind: 'files', files: request.files } as const;
+
+    return this.#init.planner.plan({ app, project, options: optionsIn(request), rights }, left);
+  }
+
+  async #planBranch(app: string, request: SourceRequest, left: AbortSignal): Promise<KeyedPlan> {
+    const { planner } = this.#init;
+    const reached = await reachBranch(this.#init, app, request, left);
+    if (!reached.ok) return { ...reached.error, kind: 'unreachable', text: `There is no plan: ${reached.error.text}.` };
+
+    const { login, head } = reached.value;
+    const remote = planner.remoteOf(login);
+    if (!remote.ok) return { kind: 'invalid', text: remote.error };
+
+    const project = { kind: 'commit', remote: remote.value, hash: head, folder: request.folder } as const;
+    return planner.plan({ app, project, options: optionsIn(request), rights: branchRights }, left);
+  }
+
+  async #limited(plan: () => Promise<KeyedPlan>): Promise<KeyedPlan> {
+    if (this.#running >= clientPlansMax) return { kind: 'unreachable', text: busy };
+
+    this.#running++;
+    return plan().finally(() => this.#running--);
+  }
+}
+
+type KeyedPlan = Planned & Pick<PlanReport, 'deployKey'>;
+
+async function onlyComposeFileIn(packed: Uint8Array): Promise<FilesRequest['files']> {
+  // Loaded on demand: most peers never need it.
+  const { Parser } = await import('tar');
+  const paths: string[] = [];
+  const chunks: Buffer[] = [];
+
+  await new Promise((resolve) => {
+    const parser = new Parser({
+      onReadEntry: (entry) => {
+        paths.push(entry.path);
+        if (paths.length === 1 && entry.size <= sourceRequestBytesMax) entry.on('data', (chunk) => chunks.push(chunk));
+        else parser.abort(new Error('it has other files'));
+      },
+    });
+
+    parser.on('end', resolve).on('error', resolve).end(Buffer.from(packed));
+  });
+
+  const isComposeFile = paths.length === 1 && chunks.length > 0 && composeFileNames.some((name) => name === paths[0]);
+  return isComposeFile ? { [paths[0]!]: String(Buffer.concat(chunks)) } : {};
+}
