@@ -1,6 +1,8 @@
 import { type Command, type CommandOptions, Option } from 'commander';
 import { Exit } from './core/exit.ts';
+import { repeated } from './core/repeated.ts';
 import { wholeNumber } from './core/wholeNumber.ts';
+import { addGitCommands } from './git/gitCommands.ts';
 import { addPointCommands } from './points/pointCommands.ts';
 import { addUpdateCommands, addUpdateOptions } from './updates/updateCommands.ts';
 
@@ -27,6 +29,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     );
   addPointCommands(program, add);
   addUpdateCommands(program, add);
+  addGitCommands(program, add);
   add(program, 'scale', 'Set how many instances a service has.')
     .argument(
       '<app.service=instances...>',
@@ -60,7 +63,6 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
 type Add = (parent: Command, line: string, about: string, visibility?: CommandOptions) => Command;
 
 function addDeployCommand(program: Command, add: Add): void {
-  const repeated = (value: string, earlier: readonly string[] = []): readonly string[] => [...earlier, value];
   const ofCompose = ['compose', 'file', 'profile', 'envFile'];
 
   const deploy = add(program, 'deploy', 'Run what is in a folder on the peers, or replace it by a new release.')

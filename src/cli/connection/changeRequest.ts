@@ -16,7 +16,7 @@ import { fetchFirst, fetchJson, lastAnswering, type PeerFlags } from './httpClie
 import { majorityAdvice } from './silence.ts';
 
 export interface ChangeRequest {
-  readonly method?: 'POST' | 'DELETE';
+  readonly method?: 'POST' | 'PUT' | 'DELETE';
   readonly body?: string | undefined;
   /** Whether it goes on waiting for another operation. Missing: without an end. */
   mayWait?(waitedMs: number): boolean | Promise<boolean>;

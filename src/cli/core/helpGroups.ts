@@ -33,6 +33,7 @@ const groups: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     expel: 'remove a peer without its help',
   },
   'Applications:': {
+    git: 'deploy each push of a branch, with previews',
     open: 'open an application in the browser',
     scale: 'set the number of instances',
     files: 'copy files into and out of a kept folder',

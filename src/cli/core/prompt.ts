@@ -7,7 +7,7 @@ import { Exit } from './exit.ts';
  * does not show. The line may begin with the command itself.
  */
 export async function secretLine(given: string | undefined, printedBy: string): Promise<string> {
-  const line = given ?? (await ask(`Paste the line that ${printedBy} printed: `));
+  const line = given ?? (await askHidden(`Paste the line that ${printedBy} printed: `));
   const word = line.trim().split(/\s+/).at(-1)!;
   if (word === '') throw new Exit(2, `No line was given. Use the one that ${printedBy} printed.`);
   return word;
@@ -28,7 +28,8 @@ export async function isConfirmed(question: string): Promise<boolean> {
   }
 }
 
-async function ask(question: string): Promise<string> {
+/** Returns the first line of standard input that is not empty. Only a terminal gets the question, and shows no answer. */
+export async function askHidden(question: string): Promise<string> {
   const terminal = process.stdin.isTTY === true;
   const output = new Writable({ write: (_chunk, _encoding, done) => done() });
   const lines = createInterface({ input: process.stdin, output, terminal });

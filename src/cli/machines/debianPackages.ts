@@ -10,6 +10,7 @@ const packagesByUse = {
   volumes: ['e2fsprogs', 'mount'],
   databases: [defaultPostgres],
   backups: ['restic'],
+  repositories: ['git', 'openssh-client'],
 };
 
 export const debianPackages: readonly string[] = Object.values(packagesByUse).flat();
