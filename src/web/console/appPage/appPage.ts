@@ -8,6 +8,7 @@ import {
   commitText,
   liveReleaseOf,
   previewFacts,
+  pullRequestOf,
   releaseText,
   shortStateOf,
 } from '../apps/appFacts.ts';
@@ -55,7 +56,8 @@ export function AppPage(props: AppsProps & { readonly name: string }): JSX.Eleme
   const deployment = useShared(fileDeployments).get(name);
   const source = sources.find((one) => one.app === name);
   const known = apps.find((one) => one.name === name);
-  if ((known ?? source ?? deployment) === undefined) return note(`There is no application ${name}.`);
+  if ((known ?? source ?? deployment ?? pullRequestOf(name, sources)) === undefined)
+    return note(`There is no application ${name}.`);
 
   const app = known ?? withoutRelease(name);
   const tabs = app.releases.length > 0 ? allTabs : [sourceTab, variablesTab];

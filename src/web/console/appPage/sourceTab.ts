@@ -1,6 +1,7 @@
 import { h, type JSX } from 'preact';
 import type { FilesRequest } from '../../../management/httpApi/index.ts';
 import { removeButton } from '../apps/appActions.ts';
+import { pullRequestOf } from '../apps/appFacts.ts';
 import { DeployForm } from '../deploy/deployForm.ts';
 import { draftOfFiles, draftOfSource } from '../deploy/draft.ts';
 import { FollowedBranch } from '../deploy/followedBranch.ts';
@@ -11,7 +12,10 @@ import type { TabProps } from './appPage.ts';
 
 /** The branch or the Compose file from which an application is deployed. */
 export function SourceTab(props: TabProps): JSX.Element {
-  const { app, apps, source, login, query } = props;
+  const { app, apps, source, sources, login, query } = props;
+  const pull = pullRequestOf(app.name, sources);
+  if (pull !== undefined) return card('Source', undefined, h('p', {}, 'It is the preview of pull request ', pull));
+
   const branch = source && h(FollowedBranch, { source, login, query });
   if (!mayDeploy(login))
     return branch ?? card('Source', undefined, note('It follows no branch. Its files need the role operate.'));

@@ -48,3 +48,9 @@ test('a live release that fails goes back to the one before it', () => {
     restoreTo: { release: 1 },
   });
 });
+
+test('a release is not blamed while another instance of the service works', () => {
+  const instances = ['failing', 'ready'].map((state) => ({ service: 'web', release: 2, state }));
+
+  expect(troubleOf(shop({ to: 2, phase: 'live' }, { instances }))).toBeUndefined();
+});

@@ -59,8 +59,14 @@ function logPartOf({ runs, services }: AppReport, { to, reason }: Rollout): stri
   return instance ?? services.find(({ name }) => reason.split(/[\s:,]/).includes(name))?.name;
 }
 
+/** One failing instance beside a healthy one says nothing about the release. */
 function brokenRelease({ release, releases, regression, instances, isStopped }: AppReport): Trouble | undefined {
-  const failing = instances.find((one) => one.release === release && (one.state === 'failing' || one.failedCheck));
+  const own = instances.filter((one) => one.release === release);
+  const serves = (service: string): boolean =>
+    own.some((one) => one.service === service && one.state === 'ready' && !one.failedCheck);
+  const failing = own.find(
+    ({ service, state, failedCheck }) => (state === 'failing' || failedCheck) && !serves(service),
+  );
   const cause = failing ? `${failing.id} on peer ${failing.peer} fails: ${failing.problem}` : regression?.problem;
   if (cause === undefined || isStopped) return undefined;
 

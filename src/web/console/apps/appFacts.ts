@@ -6,14 +6,13 @@ import {
   type Finding,
   isRollingOut,
   type SourceReport,
+  shortHashOf,
   stateOfApp,
 } from '../../../management/httpApi/index.ts';
 import { moment } from '../parts/format.ts';
 import { code, link, outerLink } from '../parts/layout.ts';
 import { linkTo } from '../parts/route.ts';
 import { urlsOf } from './addresses.ts';
-
-const hashDigits = 7;
 
 export function appLink(app: string, tab?: string): string {
   return linkTo('apps', { app, tab });
@@ -43,7 +42,7 @@ export function addressLinks(app: AppReport, certificates: readonly CertificateR
 
 export function commitText({ hash, hasChanges, subject, author }: Commit): ComponentChildren {
   return [
-    code(hash.slice(0, hashDigits)),
+    code(shortHashOf(hash)),
     subject && ` ${subject}`,
     author && `, by ${author}`,
     hasChanges && ', with changes that were not committed',
@@ -63,21 +62,28 @@ export function branchText({ url, branch, folder }: SourceReport): string {
   return `${branch} of ${url}${folder ? `, folder ${folder}` : ''}`;
 }
 
+/** Links a preview to its pull request and its build log. Returns undefined for any other application. */
+export function pullRequestOf(preview: string, sources: readonly SourceReport[]): ComponentChildren {
+  for (const { app, pullRequests } of sources) {
+    const pull = pullRequests.find((one) => one.app === preview);
+    if (pull === undefined) continue;
+
+    const target = linkTo('apps', { app, tab: 'source', deployment: pull.deployment?.number.toString() });
+    return [link(target, `#${pull.number} of ${app}`), `: ${pull.title}`];
+  }
+
+  return undefined;
+}
+
 /** Returns what sets a preview or a copy apart, by name. */
 export function previewFacts(
   { name, expiresMs, dataFrom, areJobsHeld, services }: AppReport,
   sources: readonly SourceReport[],
 ): readonly (readonly [string, ComponentChildren])[] {
-  const origins = sources.flatMap(({ app, pullRequests }) =>
-    pullRequests
-      .filter((pull) => pull.app === name)
-      .map(({ number, title }) => [`#${number} of `, link(appLink(app, 'source'), app), `: ${title}`]),
-  );
-
   const guarded = services.filter(({ hasBasicAuth }) => hasBasicAuth).map((service) => service.name);
 
   return [
-    ['Pull request', origins[0]],
+    ['Pull request', pullRequestOf(name, sources)],
     ['Expires', expiresMs !== undefined && `${moment(expiresMs)}, with its data`],
     ['Data from', dataFrom !== undefined && link(appLink(dataFrom), dataFrom)],
     ['Password', guarded.length > 0 && `visitors of ${guarded.join(', ')} need one`],

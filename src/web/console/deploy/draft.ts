@@ -19,10 +19,11 @@ export interface Draft {
   readonly domains: string;
   readonly hasPathsAsVolumes: boolean;
   readonly dropsPrivileges: boolean;
+  readonly dropsVariables: boolean;
   readonly variables: readonly VariableEdit[];
   /** The settings that the form keeps, although it has no field for them. */
   readonly kept: {
-    readonly source?: Pick<SourceRequest, 'api' | 'format' | 'composeFiles' | 'profiles'>;
+    readonly source?: Pick<SourceRequest, 'api' | 'format' | 'composeFiles' | 'profiles' | 'environment'>;
     readonly files?: FilesRequest['files'];
   };
 }
@@ -40,12 +41,14 @@ export const emptyDraft: Draft = {
   domains: '',
   hasPathsAsVolumes: false,
   dropsPrivileges: false,
+  dropsVariables: false,
   variables: [],
   kept: {},
 };
 
 export function draftOfSource(source: SourceReport): Draft {
-  const { app, url, branch, folder = '', previewsMax, domains = [], api, format, composeFiles, profiles } = source;
+  const { app, url, branch, folder = '', previewsMax, domains = [] } = source;
+  const { api, format, composeFiles, profiles, environment } = source;
 
   return {
     ...emptyDraft,
@@ -57,7 +60,8 @@ export function draftOfSource(source: SourceReport): Draft {
     domains: domains.join(' '),
     hasPathsAsVolumes: source.hasPathsAsVolumes ?? false,
     dropsPrivileges: source.dropsPrivileges ?? false,
-    kept: { source: { api, format, composeFiles, profiles } },
+    dropsVariables: source.dropsVariables ?? false,
+    kept: { source: { api, format, composeFiles, profiles, environment } },
   };
 }
 
@@ -88,13 +92,14 @@ export function requestOf(draft: Draft): SourceRequest | FilesRequest {
 }
 
 /** An option that is missing keeps the choice of the last deployment. */
-function optionsOf({ domains, hasPathsAsVolumes, dropsPrivileges }: Draft): PlanOptions {
+function optionsOf({ domains, hasPathsAsVolumes, dropsPrivileges, dropsVariables }: Draft): PlanOptions {
   const names = domains.split(/[\s,]+/).filter(Boolean);
 
   return {
     domains: names.length > 0 ? names : undefined,
     hasPathsAsVolumes: hasPathsAsVolumes || undefined,
     dropsPrivileges: dropsPrivileges || undefined,
+    dropsVariables: dropsVariables || undefined,
   };
 }
 

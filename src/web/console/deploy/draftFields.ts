@@ -8,6 +8,11 @@ const kinds = [
   ['repository', 'Git repository'],
   ['compose', 'Compose file'],
 ] as const;
+const options = [
+  ['hasPathsAsVolumes', 'Paths of the host become volumes', '--paths-as-volumes'],
+  ['dropsPrivileges', 'Containers get no rights on the host', '--drop-privileges'],
+  ['dropsVariables', 'Variables from an earlier .env may become empty', '--drop-variables'],
+] as const;
 const composeExample = "services:\n  web:\n    image: nginx:stable\n    ports: ['8080:80']";
 
 export type OnDraft = (changes: Partial<Draft>) => void;
@@ -77,19 +82,13 @@ export function repositoryFields(draft: Draft, onChange: OnDraft): JSX.Element {
   );
 }
 
-export function composeOptions({ hasPathsAsVolumes, dropsPrivileges }: Draft, onChange: OnDraft): JSX.Element {
-  return h(
-    'div',
-    {},
-    checkField(
-      ['Host paths in a Compose file become volumes: ', code('--paths-as-volumes')],
-      hasPathsAsVolumes,
-      (isOn) => onChange({ hasPathsAsVolumes: isOn }),
-    ),
-    checkField(['Containers get no rights on the host: ', code('--drop-privileges')], dropsPrivileges, (isOn) =>
-      onChange({ dropsPrivileges: isOn }),
-    ),
+/** A plan names these by their options of the command line. */
+export function composeOptions(draft: Draft, onChange: OnDraft): JSX.Element {
+  const fields = options.map(([key, text, flag]) =>
+    checkField([`${text}: `, code(flag)], draft[key], (isChecked) => onChange({ [key]: isChecked })),
   );
+
+  return h('details', {}, h('summary', {}, 'Options for Compose files'), fields);
 }
 
 export function variableFields({ variables }: Draft, onChange: OnDraft): ComponentChildren {

@@ -1,6 +1,12 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
 import { useState } from 'preact/hooks';
-import type { CommitDeployment, LoginReport, SourceAccess, SourceReport } from '../../../management/httpApi/index.ts';
+import {
+  type CommitDeployment,
+  isDeploying,
+  type LoginReport,
+  type SourceAccess,
+  type SourceReport,
+} from '../../../management/httpApi/index.ts';
 import { appLink, commitText } from '../apps/appFacts.ts';
 import { action, perform } from '../parts/actions.ts';
 import { changeJson, mayDeploy, sendChange } from '../parts/changeRequests.ts';
@@ -43,18 +49,19 @@ export function FollowedBranch({ source, login, query }: BranchProps): JSX.Eleme
   return stack(
     card('Branch', tools, factsOf(source)),
     access && accessCard(access, () => setAccess(undefined)),
-    shown && mayDeploy(login) && h(DeploymentLog, { app, deployment: shown }),
+    shown && login.mayOperate && h(DeploymentLog, { app, deployment: shown }),
     commitsCard(deployments, login),
     pullRequestsCard(source, login),
   );
 }
 
-function factsOf({ url, branch, folder, head, problem, hold }: SourceReport): JSX.Element {
+function factsOf({ url, branch, folder, head, problem, hold, isRequested }: SourceReport): JSX.Element {
   return facts([
     ['Repository', url],
     ['Branch', branch],
     ['Folder', folder],
     ['Head', head && commitText({ hash: head })],
+    ['Next', isRequested && 'the head is deployed again'],
     ['Problem', problem && toned('bad', problem)],
     ['Not deployed', hold && toned('warn', `because ${hold}`)],
   ]);
@@ -67,7 +74,7 @@ function accessCard({ webhookUrls, webhookSecret, deployKey }: SourceAccess, onC
     'Webhook',
     button('Hide', onClose),
     facts([
-      ['URL', urls.length > 0 ? urls : 'none until the application has an address'],
+      ['URL', urls],
       ['Secret', code(webhookSecret)],
       ['Deploy key', deployKey && code(deployKey)],
     ]),
@@ -97,9 +104,9 @@ function pullRequestsCard({ app, pullRequests }: SourceReport, login: LoginRepor
   const rows = table('Pull requests', titles, pullRequests, ({ number, title, app: preview, deployment }) => [
     prose(`#${number} ${title}`),
     deployment?.release === undefined ? preview : link(appLink(preview), preview),
-    deployment ? stateOf(deployment) : prose('The limit of previews leaves it no room.'),
+    deployment ? stateOf(deployment) : prose('It waits for a place, or its preview has expired.'),
     deployment && logLinkOf(deployment, login),
-    deployment && mayDeploy(login) && deployButton(app, login, number),
+    mayDeploy(login) && deployButton(app, login, number),
   ]);
 
   return pullRequests.length > 0 && card('Pull requests', undefined, rows);
@@ -112,7 +119,7 @@ function stateOf({ state, problem }: CommitDeployment): JSX.Element {
 }
 
 function logLinkOf({ number }: CommitDeployment, login: LoginReport): JSX.Element | false {
-  return mayDeploy(login) && link(linkWith({ deployment: String(number) }), `Log ${number}`);
+  return login.mayOperate && link(linkWith({ deployment: String(number) }), `Log ${number}`);
 }
 
 function DeploymentLog({
@@ -122,9 +129,9 @@ function DeploymentLog({
   readonly app: string;
   readonly deployment: CommitDeployment;
 }): JSX.Element {
-  const { number, state, commit } = deployment;
+  const { number, commit } = deployment;
   const path = pathWith(`sources/${app}/log`, { deployment: number });
-  const isOpen = state === 'building' || state === 'rolling-out';
+  const isOpen = isDeploying(deployment);
   const log = useLoaded(
     `${path} ${isOpen}`,
     async () => (await request(path)).text(),

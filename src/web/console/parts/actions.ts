@@ -42,6 +42,8 @@ export async function askUntilDone(
     try {
       return notice.set({ severity: 'good', text: await change(values) });
     } catch (error) {
+      notice.set(undefined);
+
       const fields = (first.fields ?? []).map((field, i) => ({ ...field, value: values[i] ?? '' }));
       question = { ...first, fields, problem: (error as Error).message };
     } finally {
