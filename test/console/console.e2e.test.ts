@@ -57,6 +57,13 @@ afterAll(async () => {
   await apps?.stop();
 });
 
+test('the page with its script and its styles has less than 200 kB', async () => {
+  const sizeOf = async (path: string) => (await (await fetch(`http://${peer.http}/${path}`)).arrayBuffer()).byteLength;
+  const sizes = await Promise.all(['', 'page.js', 'page.css'].map(sizeOf));
+
+  expect(sizes.reduce((sum, bytes) => sum + bytes)).toBeLessThan(200_000);
+});
+
 test('keys of every type are created, shown as text, edited and deleted', async () => {
   await ui.visit('Data');
   const create = async (Type: string, values: Record<string, string>): Promise<void> => {
@@ -333,6 +340,11 @@ test('the overview names a dead peer, says when its own peer is gone, and contin
   await other.kill();
   await ui.sees('survives no failure now');
   await ui.sees(`Peer ${other.name} is dead.`, ui.card('Needs attention'));
+  const problem = ui
+    .card('Needs attention')
+    .getByRole('listitem')
+    .filter({ hasText: `Peer ${other.name} is dead.` });
+  await problem.getByRole('list', { name: 'Consequences' }).getByRole('listitem').first().waitFor();
   expect(await ui.accessibilityProblems()).toEqual([]);
   await ui.picture('dead-peer');
   await peer.kill();

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { type Browser, type BrowserContextOptions, chromium, type Locator, type Page } from 'playwright-core';
+import { expect } from 'vitest';
 import { run } from '../fixtures/peers/processes.ts';
 
 export const patience = { timeout: 60_000 };
@@ -105,6 +106,20 @@ export class ConsolePage {
       const overflow = document.documentElement.scrollWidth > innerWidth ? ['The page is too wide.'] : [];
       return [...serious.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`), ...overflow];
     });
+  }
+
+  /** Checks the page at the widths of a phone and of a laptop. */
+  async checkAtBothWidths(name: string): Promise<void> {
+    await this.page.getByText('Loading …').first().waitFor({ state: 'detached' });
+
+    for (const width of [390, 1280]) {
+      await this.page.setViewportSize({ width, height: 800 });
+      // Charts take their new size a moment later.
+      await expect
+        .poll(() => this.accessibilityProblems(), { ...patience, message: `${name} at ${width}` })
+        .toEqual([]);
+      await this.picture(`${name}-${width}`);
+    }
   }
 
   /** Saves a screenshot if SELFMAN_PICTURES names a folder. */

@@ -1,3 +1,5 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { ask, HostedApps } from '../fixtures/peers/hostedApps.ts';
@@ -56,4 +58,25 @@ test('the page of an application shows its crashes and its failed job, and links
   await ui.visitTab('Summary');
   await ui.page.getByRole('link', { name: 'Keys of cache' }).click();
   await ui.sees('No key begins with selfman:store:shop.cache:');
+});
+
+test('a change in the console waits for a rollout, and is dropped if the user stops waiting', async () => {
+  const { http, data } = apps.processes.peers[0]!;
+  const ui = await ConsolePage.open(browser, `http://${http}/#/apps?app=shop&tab=domains`);
+  const deployment = deploy('sleep 600', 200).catch((error: Error) => error.message);
+  await ui.sees('release command', ui.card('In progress'));
+
+  await ui.act('Add a domain', { Domain: 'dropped.example.org' });
+  await ui.answer({ 'Deploy key': readFileSync(join(data, 'deploy.key'), 'utf8') });
+  await ui.page.getByRole('button', { name: 'Stop waiting' }).click();
+  await ui.sees('Nothing was changed.', ui.page.getByRole('dialog'));
+
+  await ui.answer({ Domain: 'kept.example.org' });
+  await ui.sees('Waiting for the rollout of shop', ui.page.locator('#notice'));
+  await ui.act(/^End: End the deployment/);
+  expect(await deployment).toContain('was taken back');
+
+  await ui.sees('kept.example.org', ui.card('Domains'));
+  expect((await apps.app('shop'))!.services[0]!.domains).not.toContain('dropped.example.org');
+  expect(ui.complaints).toEqual([]);
 });
