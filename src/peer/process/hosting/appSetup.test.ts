@@ -4,7 +4,8 @@ import { newApp } from '../../../apps/hosting/index.ts';
 import { SecretSeal } from '../core/secretSeal.ts';
 import { setupOf } from './appSetup.ts';
 
-const releases = [web, { ...web, container: { hasOnlyOwnVariables: true } }].map((service, at) => ({
+const container = { source: { kind: 'registry', reference: 'busybox' }, hasOnlyOwnVariables: true };
+const releases = [web, { ...web, container }].map((service, at) => ({
   number: at + 1,
   services: [service],
   jobs: [],
