@@ -6,7 +6,6 @@ test('an unchanged form keeps all settings of a followed branch, and its token',
     url: 'https://example.org/team/shop.git',
     branch: 'main',
     folder: 'site',
-    api: 'https://example.org/api',
     previewsMax: 2,
     domains: ['web=example.org', 'b.example.org'],
     profiles: ['all'],
@@ -14,6 +13,13 @@ test('an unchanged form keeps all settings of a followed branch, and its token',
   };
 
   expect(requestOf(draftOfSource({ ...settings, app: 'shop', hasToken: true }))).toEqual(settings);
+});
+
+test('the token for another repository does not go to the API of the former one', () => {
+  const source = { app: 'shop', url: 'https://a.example.org/shop', branch: 'main', api: 'https://a.example.org/api' };
+  const changes = { url: 'https://b.example.org/shop', token: 'hush' };
+
+  expect(requestOf({ ...draftOfSource(source), ...changes })).toEqual({ ...changes, branch: 'main' });
 });
 
 test('empty fields leave the defaults to the peer', () => {

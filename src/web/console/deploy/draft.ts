@@ -21,9 +21,12 @@ export interface Draft {
   readonly dropsPrivileges: boolean;
   readonly dropsVariables: boolean;
   readonly variables: readonly VariableEdit[];
-  /** The settings that the form keeps, although it has no field for them. */
+  /**
+   * The settings that the form keeps, although it has no field for them. `api` is not among them: the peer keeps it for
+   * the same URL, and the former host must not get the token of another one.
+   */
   readonly kept: {
-    readonly source?: Pick<SourceRequest, 'api' | 'format' | 'composeFiles' | 'profiles' | 'environment'>;
+    readonly source?: Pick<SourceRequest, 'format' | 'composeFiles' | 'profiles' | 'environment'>;
     readonly files?: FilesRequest['files'];
   };
 }
@@ -48,7 +51,7 @@ export const emptyDraft: Draft = {
 
 export function draftOfSource(source: SourceReport): Draft {
   const { app, url, branch, folder = '', previewsMax, domains = [] } = source;
-  const { api, format, composeFiles, profiles, environment } = source;
+  const { format, composeFiles, profiles, environment } = source;
 
   return {
     ...emptyDraft,
@@ -61,7 +64,7 @@ export function draftOfSource(source: SourceReport): Draft {
     hasPathsAsVolumes: source.hasPathsAsVolumes ?? false,
     dropsPrivileges: source.dropsPrivileges ?? false,
     dropsVariables: source.dropsVariables ?? false,
-    kept: { source: { api, format, composeFiles, profiles, environment } },
+    kept: { source: { format, composeFiles, profiles, environment } },
   };
 }
 
