@@ -86,7 +86,7 @@ function controlOf({ value = '', kind, choices, isOptional }: Field): JSX.Elemen
     return h(
       'select',
       {},
-      choices.map((choice) => h('option', {}, choice)),
+      choices.map((choice) => h('option', { selected: choice === value }, choice)),
     );
   const common = { defaultValue: value, required: !isOptional, spellcheck: false, autocomplete: 'off' };
   if (kind === 'lines') return h('textarea', { ...common, rows: 8 });
