@@ -70,7 +70,8 @@ function EditsCard({ app, edits, setEdits, login }: EditsProps): JSX.Element {
     if (Object.keys(json).length === 0) throw new Error('Enter a name and a value.');
 
     const changed = await changeJson<Changed>(login, 'POST', `apps/${app}/secrets`, { json });
-    setEdits([]);
+    // The fields stay editable while the request waits for its turn.
+    setEdits((drafts.value.get(app) ?? []).filter((edit) => !edits.includes(edit)));
     return savedText(app, changed);
   };
   const onSubmit = async (): Promise<void> => {
