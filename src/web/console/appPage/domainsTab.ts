@@ -66,7 +66,7 @@ function removeButton(app: string, domain: string, login: LoginReport): JSX.Elem
     title: `Remove ${domain} from ${app}`,
     verb: 'Remove',
     isDestructive: true,
-    text: 'If the file of the application names it, remove it there too.',
+    text: 'All its services and paths lose that domain. If the file of the application names it, remove it there too.',
     command: `selfman domains remove ${domain} ${app}`,
   };
 

@@ -6,6 +6,7 @@ import { ask } from '../parts/dialog.ts';
 import { button } from '../parts/layout.ts';
 import { pathWith } from '../parts/requests.ts';
 import { runWorkflow } from '../parts/workflows.ts';
+import { rollbackText } from './rollbackText.ts';
 import type { RestoreTarget } from './trouble.ts';
 
 export function hasData({ services }: AppReport): boolean {
@@ -19,16 +20,8 @@ export function rollbackButton(text: string, app: string, to: number, login: Log
     text: `The files, domains and secrets of v${to} replace the current ones. Stored data stays as it is.`,
     command: `selfman rollback ${app} --to ${to}`,
   };
-  const rollBack = async (): Promise<string> => {
-    const { dropped, opened, newerSecrets } = await changeJson<Changed>(login, 'POST', `apps/${app}/rollback?to=${to}`);
-    const lines = [
-      `${app} is going back to v${to}${dropped ? `, and no longer serves ${dropped.join(', ')}` : ''}.`,
-      opened && `Visitors of ${opened.join(', ')} no longer need a password.`,
-      newerSecrets && `The next release gets your last change of ${newerSecrets.join(', ')}. Variables can discard it.`,
-    ];
-
-    return lines.filter(Boolean).join('\n');
-  };
+  const rollBack = async (): Promise<string> =>
+    rollbackText(app, to, await changeJson<Changed>(login, 'POST', `apps/${app}/rollback?to=${to}`));
 
   return action(text, question, rollBack);
 }

@@ -96,22 +96,30 @@ export function DeployForm({
   const isCurrent = planned !== undefined && JSON.stringify(planned.draft) === JSON.stringify(draft);
   return stack(
     card(title, undefined, fields),
-    planned && h(PlanCard, { plan: planned.plan, isCurrent, isBusy, onDeploy }),
+    planned && h(PlanCard, { plan: planned.plan, isFollowing, isCurrent, isBusy, onDeploy }),
   );
 }
 
 interface PlanProps {
   readonly plan: PlanReport;
+  readonly isFollowing: boolean | undefined;
   readonly isCurrent: boolean;
   readonly isBusy: boolean;
   onDeploy(): void;
 }
 
-function PlanCard({ plan: { isValid, text, commit, deployKey }, isCurrent, isBusy, onDeploy }: PlanProps): JSX.Element {
+function PlanCard({ plan, isFollowing, isCurrent, isBusy, onDeploy }: PlanProps): JSX.Element {
+  const { isValid, text, commit, deployKey } = plan;
   const box = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => box.current!.scrollIntoView({ block: 'nearest' }), []);
 
-  const deployButton = h('button', { type: 'button', class: 'primary', disabled: isBusy, onClick: onDeploy }, 'Deploy');
+  const verb = isFollowing ? 'Save' : 'Deploy';
+  const footer = h(
+    'div',
+    { class: 'bar' },
+    h('button', { type: 'button', class: 'primary', disabled: isBusy, onClick: onDeploy }, verb),
+    isFollowing && note('A change deploys the head of the branch, unless it concerns only the token or the previews.'),
+  );
   const content = card(
     'Plan',
     undefined,
@@ -122,7 +130,7 @@ function PlanCard({ plan: { isValid, text, commit, deployKey }, isCurrent, isBus
       h('p', {}, 'The repository must accept this deploy key for reading:'),
       block('Deploy key', deployKey),
     ],
-    isCurrent ? isValid && deployButton : note('The form has changed. Show the plan again.'),
+    isCurrent ? isValid && footer : note('The form has changed. Show the plan again.'),
   );
 
   return h('div', { ref: box }, content);
@@ -165,5 +173,5 @@ async function deploy(draft: Draft, formOf: string | undefined, login: LoginRepo
   setDraft(formOf, undefined);
   location.hash = appLink(name, 'source');
   scrollTo(0, 0);
-  return `${name} follows the branch, and its head is being deployed.`;
+  return `${name} follows the branch with these settings.`;
 }

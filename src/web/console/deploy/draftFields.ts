@@ -67,11 +67,12 @@ export function repositoryFields(draft: Draft, onChange: OnDraft): JSX.Element {
     textField('Folder', draft.folder, (folder) => onChange({ folder }), { placeholder: 'the top of the repository' }),
     textField('Access token', draft.token, (token) => onChange({ token }), {
       type: 'password',
-      hint: 'For a private repository, statuses and previews. Empty keeps a stored one.',
+      hint: 'For a private repository, statuses and previews. Empty keeps the stored one, unless the URL changes.',
     }),
     textField('Most previews of pull requests', draft.previewsMax, (previewsMax) => onChange({ previewsMax }), {
       type: 'number',
       placeholder: '0',
+      hint: 'Empty or 0 deletes the existing previews with their data.',
     }),
     Number(draft.previewsMax) > 0 &&
       textField('Variables of previews', draft.previewValues, (previewValues) => onChange({ previewValues }), {

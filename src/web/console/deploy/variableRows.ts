@@ -4,6 +4,8 @@ import { button } from '../parts/layout.ts';
 import type { VariableEdit } from './variableEdits.ts';
 
 const rowsMax = 8;
+/** The present value is never shown, so an empty field could seem to keep it. */
+const emptyAdvice = 'The variable will be empty';
 
 /** The fields for new values. What is typed is sent as it is: nothing is quoted, escaped or expanded. */
 export function variableRows(
@@ -25,7 +27,7 @@ export function variableRows(
       'div',
       { class: 'variable' },
       textField('Name', name, (text) => update({ name: text.trim(), value }), { pattern: '[A-Za-z_][A-Za-z0-9_]*' }),
-      textField('Value', value, (text) => update({ name, value: text }), { rows }),
+      textField('Value', value, (text) => update({ name, value: text }), { rows, placeholder: emptyAdvice }),
       discard,
     );
   });

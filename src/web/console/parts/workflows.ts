@@ -4,7 +4,7 @@ import {
   type LoginReport,
   type OperationReport,
 } from '../../../management/httpApi/index.ts';
-import { pause, sendChange, unchanged } from './changeRequests.ts';
+import { pause, sendChange } from './changeRequests.ts';
 import { sentence } from './format.ts';
 import { jsonLinesOf } from './jsonLines.ts';
 import { notice } from './notice.ts';
@@ -12,6 +12,7 @@ import { readJson } from './requests.ts';
 import { isLoggedOut } from './shared.ts';
 
 const pollMs = 1_000;
+const waitEnded = 'You have stopped waiting. If its turn had just come, it goes on in the list of operations.';
 
 export const brokenOff = 'The connection has ended early. The list of operations shows whether the change was made.';
 
@@ -30,7 +31,7 @@ export async function runWorkflow(login: LoginReport, path: string): Promise<rea
 /** Returns the id of the operation; undefined if the request itself has done the work. */
 async function begin(login: LoginReport, path: string): Promise<string | undefined> {
   const connection = new AbortController();
-  const onStop = (): void => connection.abort(new Error(unchanged));
+  const onStop = (): void => connection.abort(new Error(waitEnded));
   const response = await sendChange(login, 'POST', path, { signal: connection.signal });
 
   try {
