@@ -49,7 +49,7 @@ const needed = [
   { file: '/usr/bin/gunicorn', debian: 'gunicorn' },
 ];
 
-/** With `--torment`: the job queues, the languages, the firewall of the chaos runs, a backup folder that can hang, the buildah of Debian 13, a mirror of Debian, and a DNS server. */
+/** With `--torment`: the job queues, the languages, the firewall of the chaos runs, a backup folder that can hang, the buildah of Debian 13, a mirror of Debian, Git LFS, and a DNS server. */
 const neededForTorments = [
   'ruby-sidekiq',
   'python3-celery',
@@ -71,6 +71,7 @@ const neededForTorments = [
   'dpkg-dev',
   'gpg',
   'gpg-agent',
+  'git-lfs',
   'knot',
   'knot-dnsutils',
 ];

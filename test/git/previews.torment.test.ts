@@ -100,6 +100,7 @@ test('a pull request gets a preview without the secrets of production, and leave
     expect([...lists, await first.run('find a/stores -maxdepth 2')].join('\n')).not.toContain(app);
   }, commandMsMax);
 
+  await shop.api(`PATCH /pulls/${blue.number}`, { state: 'closed' });
   await shop.api(`PATCH /pulls/${red.number}`, { state: 'open' });
   await eventually(
     async () => expect(await shellOf(first, app, 'cat /page/text; ls /data')).toMatch(/^darker(lost\+found)?$/),
@@ -164,10 +165,32 @@ test('a repository gets no variable and no file of the peer', async () => {
     const hash = await greedy.push({});
 
     const refusal = await first.selfman('git deploy greedy').catch(({ message }) => message);
-    console.log(refusal);
     await untilDeployed(first, 'greedy', hash, 'failed');
     for (const hidden of [ofPeer, token]) expect(refusal).not.toContain(hidden);
   }
 
   await eventually(async () => expect(await first.run('ls a/apps')).not.toContain('build-'));
+});
+
+test('a commit gets its files of Git LFS, may have a nested repository, and cannot fill the disk', async () => {
+  const large = await gitea.createRepository('team', 'large');
+  await large.git('lfs install --local');
+  await large.git("lfs track '*.txt'");
+
+  mkdirSync(join(large.folder, 'vendor'));
+  await large.git(`update-index --add --cacheinfo 160000,${'1'.repeat(40)},vendor`);
+  await large.push({ 'index.html': '', 'film.txt': 'not a pointer' });
+  await follow(first, `large ${large.url}`, gitea.tokenOf('team'));
+  expect(await first.request('large', '/film.txt')).toBe('not a pointer');
+
+  // Six objects stand for a million files.
+  let entry = `100644 blob ${await large.git('rev-parse HEAD:index.html')}`;
+  for (let depth = 0; depth < 6; depth++) {
+    writeFiles(bed.clients.home, { tree: Array.from({ length: 10 }, (_, i) => `${entry}\t${i}\n`).join('') });
+    entry = `040000 tree ${await large.git('mktree < tree')}`;
+  }
+
+  const hash = await large.git(`commit-tree -m many ${entry.split(' ')[2]}`);
+  await large.git(`push --quiet --no-verify --force origin ${hash}:refs/heads/main`);
+  await expect(first.selfman('git deploy large')).rejects.toThrow('200000 files');
 });

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { addressesWith } from '../../apps/hosting/index.ts';
 import type { AppReport } from '../../management/httpApi/index.ts';
 import { sinceMsOf } from './appLogs.ts';
 import { isolationWarning, liveText } from './rollout.ts';

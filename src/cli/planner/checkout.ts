@@ -9,6 +9,9 @@ import { type Git, GitError } from './git.ts';
 
 const tooLarge = `The commit has more than ${size(checkoutBytesMax)} or ${checkoutFilesMax} files, with its submodules.`;
 const sha256Length = 64;
+const largeFiles = ':(attr:filter=lfs)';
+/** Folders and the files of git count as entries too. */
+const entriesMax = 2 * checkoutFilesMax;
 
 /** One commit of a repository, in a new folder. Its methods throw a `RangeError` at a limit. */
 export class Checkout {
@@ -45,28 +48,28 @@ export class Checkout {
     const bytes = entries.reduce((sum, entry) => sum + Number(/^\S+ blob \S+ +(\d+)\t/.exec(entry)?.[1] ?? 0), 0);
     if (entries.length > checkoutFilesMax || bytes > checkoutBytesMax) throw new RangeError(tooLarge);
 
-    await this.#whileSmall(async () => {
-      await this.#run('reset', '--quiet', '--hard').catch(asInvalid);
-      if (existsSync(join(this.#folder, '.gitmodules')))
-        await this.#run('submodule', '--quiet', 'update', '--init', '--recursive', '--depth=1').catch(asInvalid);
-
-      await this.#pullLargeFiles();
-    });
+    await this.#whileSmall(() => this.#writeFiles().catch(asInvalid));
   }
 
-  /** Without this, the release would get the pointers in place of the files. */
-  async #pullLargeFiles(): Promise<void> {
-    const list = "git ls-files ':(attr:filter=lfs)'";
-    const own = await this.#run('ls-files', ':(attr:filter=lfs)');
-    const ofSubmodules = await this.#run('submodule', '--quiet', 'foreach', '--recursive', list);
-    if (own + ofSubmodules === '') return;
+  async #writeFiles(): Promise<void> {
+    await this.#run('reset', '--quiet', '--hard');
+
+    // A nested repository that was added by mistake is no submodule, and stays empty.
+    const hasSubmodules = existsSync(join(this.#folder, '.gitmodules'));
+    const inSubmodules = async (line: string): Promise<string> =>
+      hasSubmodules ? this.#run('submodule', '--quiet', 'foreach', '--recursive', line) : '';
+    if (hasSubmodules) await this.#run('submodule', '--quiet', 'update', '--init', '--recursive', '--depth=1');
+
+    // Without Git LFS, the release would get the pointers in place of the files.
+    const large = (await this.#run('ls-files', largeFiles)) + (await inSubmodules(`git ls-files '${largeFiles}'`));
+    if (large === '') return;
 
     await this.#run('lfs', 'version').catch(() => {
       throw new RangeError('The repository has files in Git LFS. Run on each server: apt install git-lfs');
     });
     await this.#run('lfs', 'install', '--skip-repo');
     await this.#run('lfs', 'pull');
-    await this.#run('submodule', '--quiet', 'foreach', '--recursive', 'git lfs pull');
+    await inSubmodules('git lfs pull');
   }
 
   #run(...words: readonly string[]): Promise<string> {
@@ -83,19 +86,30 @@ export class Checkout {
       if (isMeasuring) return;
 
       isMeasuring = true;
-      execFile('du', ['-sk', this.#folder], (_error, output) => {
-        isMeasuring = false;
-        if (Number.parseInt(output, 10) * 1024 > checkoutBytesMax) this.#git.abort(new RangeError(tooLarge));
-      });
+      void this.#checkSize().finally(() => (isMeasuring = false));
     }, checkoutPollMs);
 
     await work().finally(() => clearInterval(timer));
   }
+
+  async #checkSize(): Promise<void> {
+    const [kilobytes, entries] = await Promise.all([measure('-k', this.#folder), measure('--inodes', this.#folder)]);
+
+    if (kilobytes * 1024 > checkoutBytesMax || entries > entriesMax) this.#git.abort(new RangeError(tooLarge));
+  }
 }
 
-/** The commit has arrived, so such a failure is that of its content, unless the network has failed. */
-function asInvalid(error: Error): never {
-  const isOfNetwork = /Could not resolve|Failed to connect|Connection (refused|reset|timed out)|error: 5\d\d/;
+/** `du` also prints its sum if files vanish meanwhile. NaN if it does not know the unit. */
+function measure(unit: string, folder: string): Promise<number> {
+  return new Promise((resolve) => {
+    execFile('du', ['-s', unit, folder], (_error, output) => resolve(Number.parseInt(output, 10)));
+  });
+}
 
-  throw error instanceof GitError && !isOfNetwork.test(error.message) ? new RangeError(error.message) : error;
+/** The failures that the content of a commit causes. After any other, a further try may succeed. */
+const lastingFailure =
+  /not found|does not exist|not allowed|No url found|not our ref|did not contain|invalid path|bad config|Authentication failed|could not read Username|Permission denied|name too long/i;
+
+function asInvalid(error: Error): never {
+  throw error instanceof GitError && lastingFailure.test(error.message) ? new RangeError(error.message) : error;
 }

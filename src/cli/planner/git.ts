@@ -29,6 +29,9 @@ export class Git {
       ...['https', 'http', 'ssh', 'git'].map((name) => [`protocol.${name}.allow`, 'always'] as const),
       ['core.hooksPath', '/dev/null'],
       ['advice.detachedHead', 'false'],
+      // Otherwise git asks DNS for the name of the machine at each change of a ref.
+      ['user.name', 'selfman'],
+      ['user.email', 'selfman@localhost'],
       ['gc.auto', '0'],
       ['maintenance.auto', 'false'],
     ];
@@ -72,7 +75,7 @@ export class Git {
 
     const [code] = await once(child, 'close').catch((error: NodeJS.ErrnoException) => {
       signal.throwIfAborted();
-      throw new GitError(error.code === 'ENOENT' ? 'The peer lacks git. Run there: apt install git' : error.message);
+      throw new GitError(error.code === 'ENOENT' ? 'A server lacks git. Run on each: apt install git' : error.message);
     });
     signal.throwIfAborted();
 

@@ -11,4 +11,6 @@ process.env['GIT_CEILING_DIRECTORIES'] = process.cwd();
 
 const { result, packed } = await new Planner(process.cwd()).run(job);
 process.stdout.write(`${JSON.stringify(result)}\n`);
-if (packed !== undefined) process.stdout.write(packed);
+
+// After a limit the helpers of git may still be writing. The runner ends them when this process has ended.
+process.stdout.write(packed ?? '', () => process.exit(0));

@@ -135,6 +135,7 @@ export {
   commitTextOf,
   type FilesRequest,
   isDeploying,
+  lastRealOf,
   type PlanOptions,
   type PlanReport,
   type PullRequestReport,

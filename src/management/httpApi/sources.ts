@@ -108,6 +108,11 @@ export function isDeploying({ state }: Pick<CommitDeployment, 'state'>): boolean
   return state === 'building' || state === 'rolling-out';
 }
 
+/** Returns the last deployment that was not skipped. */
+export function lastRealOf<T extends Pick<CommitDeployment, 'state'>>(deployments: readonly T[]): T | undefined {
+  return deployments.findLast(({ state }) => state !== 'unchanged');
+}
+
 export function shortHashOf(hash: string): string {
   return hash.slice(0, 10);
 }

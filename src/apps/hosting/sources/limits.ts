@@ -1,6 +1,6 @@
 /** The deployments that a branch keeps, with their logs. A preview keeps the second number. */
 export const branchAttemptsKept = 10;
-export const previewAttemptsKept = 2;
+export const previewAttemptsKept = 3;
 /** A deployment fails after this many interruptions. It may be the cause of them. */
 export const attemptTriesMax = 8;
 

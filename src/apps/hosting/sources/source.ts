@@ -44,8 +44,8 @@ export interface PullTarget extends Target {
   readonly title: string;
   /** It is no longer open, or no longer wanted. The entry stays until its preview is gone. */
   readonly isClosed?: true | undefined;
-  /** The state that its comment shows. */
-  readonly comment?: string | undefined;
+  /** Its comment, and the state that this shows. */
+  readonly comment?: { readonly id: number | undefined; readonly news: string } | undefined;
 }
 
 export interface DeployKey {
@@ -79,7 +79,7 @@ export interface Source {
   readonly pulls: readonly PullTarget[];
   /** Its application has had a release, so the lack of one means that it was removed. */
   readonly hasReleased?: true | undefined;
-  /** It is no longer followed. The record stays until its previews are gone. */
+  /** It is no longer followed. The record stays until its previews are gone, and its commits have their statuses. */
   readonly isEnding?: true | undefined;
 }
 

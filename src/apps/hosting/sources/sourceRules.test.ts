@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { newApp } from '../app.ts';
 import { attemptTriesMax } from './limits.ts';
-import { targetsOf } from './source.ts';
+import { targetsOf, withAttempt } from './source.ts';
 import { dueTargetsOf, holdOf, settledSource, withCheck, withNextTry } from './sourceRules.ts';
 
 /** A repository, the records of its applications, and the loop with its rules. */
@@ -24,6 +24,7 @@ class World {
       app: this.apps.get(app),
       turn: this.turns.get(attempts.at(-1)?.turn) ?? { kind: 'lost' },
       isEnding: false,
+      isRecent: true,
     });
 
     return new Map(targetsOf(this.source).map((target) => [target.app, stateOf(target)]));
@@ -221,4 +222,50 @@ test('SOURCE-4: a pull request needs a branch, and stays while the list cannot b
   expect(withCheck(world.source, { heads: new Map(), pulls: undefined }).pulls).toMatchObject([
     { number: 1, head: 'c2' },
   ]);
+});
+
+test('a domain that is given during a build waits for the requested deployment', () => {
+  const world = worldWithTwoReleases();
+  world.push();
+  world.pass();
+  world.source = {
+    ...world.source,
+    options: { domains: ['example.org'] },
+    main: { ...world.source.main, isRequested: true },
+  };
+  world.build();
+  world.pass();
+  expect(world.source.options.domains).toEqual(['example.org']);
+
+  world.settle();
+  expect(world.source.options.domains).toBeUndefined();
+});
+
+test('a release that the system takes back fails, however many commits were skipped since', () => {
+  const world = worldWithTwoReleases();
+
+  for (let i = 0; i < 20; i++) {
+    world.push();
+    world.pass();
+    world.source = withAttempt(world.source, world.source.count, (one) => ({ ...one, state: 'unchanged' }));
+  }
+
+  const rollout = { to: 1, phase: 'live', undone: { release: 2, reason: '/cart fails' } };
+  world.apps.set('shop', { ...world.apps.get('shop'), live: 1, rollout });
+  world.pass();
+
+  expect(world.source.main.attempts).toHaveLength(10);
+  expect(world.source.main.attempts[0]).toMatchObject({ state: 'failed', problem: 'v2 was taken back: /cart fails' });
+});
+
+test('a failed preview keeps its place', () => {
+  const world = worldWithTwoReleases();
+  for (const pull of [1, 2, 3]) world.openPull(pull);
+  world.pass();
+
+  for (const { number } of world.source.pulls.flatMap(({ attempts }) => attempts))
+    world.source = withAttempt(world.source, number, (one) => ({ ...one, state: 'failed' }));
+  world.pass();
+
+  expect(world.source.pulls.map(({ attempts }) => attempts.length)).toEqual([1, 1, 0]);
 });

@@ -1,5 +1,5 @@
 /** The rules of the loop that compares a branch, and the open pull requests, with what was deployed. */
-import { isDeploying, shortHashOf } from '../../../management/httpApi/index.ts';
+import { isDeploying, lastRealOf, shortHashOf } from '../../../management/httpApi/index.ts';
 import { type App, releaseOf } from '../app.ts';
 import { settledAttempt, type TurnState } from './attemptOutcome.ts';
 import { branchAttemptsKept, previewAttemptsKept } from './limits.ts';
@@ -20,6 +20,8 @@ export interface TargetState {
   readonly turn: TurnState;
   /** The data of a former preview of its name is being deleted. */
   readonly isEnding: boolean;
+  /** Its last attempt has begun within the life of a preview. */
+  readonly isRecent: boolean;
 }
 
 /** By the names of the applications. */
@@ -34,17 +36,19 @@ export interface BranchState {
   readonly pulls: readonly OpenPull[] | undefined;
 }
 
-/** Brings the last attempt of each target up to date. */
+/** Brings the attempts up to date. Only the last one of a target that was not skipped can still change. */
 export function settledSource(source: Source, states: TargetStates): Source {
   const settled = withTargets(source, (target) => {
     const { app, turn } = states.get(target.app)!;
-    const last = target.attempts.at(-1);
+    const last = lastRealOf(target.attempts);
 
-    return last === undefined ? target : withLast(target, settledAttempt(last, app, turn));
+    return { ...target, attempts: target.attempts.map((one) => (one === last ? settledAttempt(one, app, turn) : one)) };
   });
 
+  // A request means that the options may be newer than those of the release.
   const hasNewRelease = settled.main.attempts.at(-1)?.release !== source.main.attempts.at(-1)?.release;
-  const options = hasNewRelease ? { ...source.options, domains: undefined, dropsVariables: undefined } : source.options;
+  const isSpent = hasNewRelease && !source.main.isRequested;
+  const options = isSpent ? { ...source.options, domains: undefined, dropsVariables: undefined } : source.options;
 
   const wantsPreviews = Boolean(source.previewsMax) && !source.isEnding && !isRemoved(source, states);
   const pulls = wantsPreviews ? settled.pulls : settled.pulls.map(closed);
@@ -96,14 +100,20 @@ export function dueTargetsOf(source: Source, states: TargetStates): readonly Tar
   if (source.isEnding || isRemoved(source, states)) return [];
 
   const isDue = (target: Target): boolean => needsTry(target, states.get(target.app)!);
-  const hasPlace = (pull: PullTarget): boolean =>
-    states.get(pull.app)!.app?.expiresMs !== undefined || pull.attempts.at(-1)?.state === 'building';
+  const hasPlace = (pull: PullTarget): boolean => holdsPlace(pull, states.get(pull.app)!);
 
   const open = source.pulls.filter(({ isClosed }) => !isClosed);
   const room = Math.max(0, (source.previewsMax ?? 0) - source.pulls.filter(hasPlace).length);
   const newcomers = open.filter((pull) => !hasPlace(pull) && isDue(pull)).slice(0, room);
 
   return [source.main, ...open.filter(hasPlace), ...newcomers].filter(isDue);
+}
+
+/** A failed one keeps its place too. Otherwise all old pull requests of a repository could be tried in a row. */
+function holdsPlace({ attempts }: PullTarget, { app, isRecent }: TargetState): boolean {
+  const state = attempts.at(-1)?.state;
+
+  return app?.expiresMs !== undefined || state === 'building' || (state === 'failed' && isRecent);
 }
 
 /** SOURCE-1, SOURCE-2: each new head is deployed once. So a rollback stays until the branch moves. */
@@ -143,12 +153,20 @@ export function withNextTry(
     const attempt = { ...start, number: ++count, commit, state: 'building', beganMs: nowMs, tries: 1 } as const;
     const unchangedTree = target.isRequested || !app?.live ? undefined : deployedTreeOf(last);
     const kept = isPull(target) ? previewAttemptsKept : branchAttemptsKept;
-    const attempts = [...earlier, { ...attempt, unchangedTree, consent: target.consent }].slice(-kept);
+    const attempts = [...keptOf(earlier, kept - 1), { ...attempt, unchangedTree, consent: target.consent }];
 
     return { ...target, isRequested: undefined, consent: undefined, attempts };
   });
 
   return { ...next, count };
+}
+
+/** Skipped commits never displace the last real deployment. */
+function keptOf(attempts: readonly Attempt[], count: number): readonly Attempt[] {
+  const real = lastRealOf(attempts);
+  const newest = attempts.slice(-count);
+
+  return real === undefined || newest.includes(real) ? newest : [real, ...newest.slice(1)];
 }
 
 /** It also counts after a rollback: a commit in another folder must not bring the rejected files back. */
@@ -160,12 +178,12 @@ function deployedTreeOf(attempt: Attempt | undefined): string | undefined {
 export function holdOf(source: Source, states: TargetStates): string | undefined {
   const { app: name, attempts, head } = source.main;
   const { app } = states.get(name)!;
-  if (source.isEnding) return 'it is no longer followed, and its previews are being removed';
+  if (source.isEnding) return 'it is no longer followed';
   if (isRemoved(source, states)) return `${name} is removed`;
   if (app?.isStopped) return `${name} is stopped`;
 
   const last = attempts.at(-1);
-  const deployed = attempts.findLast(({ state }) => state !== 'unchanged');
+  const deployed = lastRealOf(attempts);
   if (app === undefined || last?.commit.hash !== head || deployed?.state !== 'live') return undefined;
 
   const live = releaseOf(app, app.live)?.commit;

@@ -1,4 +1,4 @@
-import { shortHashOf } from '../../../management/httpApi/index.ts';
+import { lastRealOf, shortHashOf } from '../../../management/httpApi/index.ts';
 import { type Row, row } from '../row.ts';
 
 /** Hosts of repositories have short outages, and nothing that runs depends on them. */
@@ -26,7 +26,7 @@ export const sourceRows: readonly Row[] = [
     source: 'sources',
     *find(all) {
       for (const { app, branch, hold, deployments } of all) {
-        const last = deployments.at(-1);
+        const last = lastRealOf(deployments);
         if (last?.state === 'failed' && hold === undefined)
           yield { app, cause: `${shortHashOf(last.commit.hash)} of ${branch} is not deployed: ${last.problem}` };
       }

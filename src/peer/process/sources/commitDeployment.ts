@@ -32,7 +32,7 @@ export interface DeploymentParts {
 }
 
 /** The problems after which another try may succeed. Those of other commands advise that. */
-const passingProblem = /\b(try|deploy) again\b|the runner of this peer/i;
+const passingProblem = /\b(try|deploy) again\b(?! to)|the runner of this peer/i;
 
 /**
  * One try to deploy the head of a target. It takes its turn like any deployment, but before the checkout. So a rollback,

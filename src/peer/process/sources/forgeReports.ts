@@ -30,26 +30,27 @@ export interface ReportParts {
   urlOf(app: string): Promise<string | undefined>;
 }
 
-export function hasReportsDue(source: Source): boolean {
-  const isDue = (target: Target): boolean =>
-    target.attempts.some(({ state, reported }) => state !== reported) || (isPull(target) && isCommentDue(target));
+/** Gitea answers 500 for a commit that a force push has dropped, and GitHub 422. */
+const unknownCommitStatuses = [404, 422, 500];
 
-  return source.api !== undefined && targetsOf(source).some(isDue);
+export function hasReportsDue(source: Source): boolean {
+  return source.api !== undefined && targetsOf(source).some(isReportDue);
+}
+
+export function isReportDue(target: Target): boolean {
+  return target.attempts.some(({ state, reported }) => state !== reported) || (isPull(target) && isCommentDue(target));
 }
 
 /** Sends what differs from the last report. Returns the first problem; the next call repeats what has failed. */
 export async function sendReports(source: Source, parts: ReportParts): Promise<string | undefined> {
+  const problems: (string | undefined)[] = [];
+
   for (const target of targetsOf(source)) {
-    const problem = await sendStatuses(source.main.app, target, parts);
-    if (problem !== undefined) return problem;
+    problems.push(await sendStatuses(source.main.app, target, parts));
+    if (isPull(target) && isCommentDue(target)) problems.push(await sendComment(source.main.app, target, parts));
   }
 
-  for (const pull of source.pulls.filter(isCommentDue)) {
-    const problem = await sendComment(source.main.app, pull, parts);
-    if (problem !== undefined) return problem;
-  }
-
-  return undefined;
+  return problems.find((problem) => problem !== undefined);
 }
 
 async function sendStatuses(
@@ -64,9 +65,8 @@ async function sendStatuses(
     const url = statusStates[state] === 'success' ? await urlOf(target.app) : undefined;
     const description = commitTextOf(publicTextOf(name, attempt), statusLengthMax);
 
-    // The host no longer has a commit that a force push has dropped.
     const sent = await forge.setStatus(commit.hash, { state: statusStates[state], context, description, url });
-    const isGone = !sent.ok && sent.error.status !== undefined && commit.hash !== target.head;
+    const isGone = !sent.ok && unknownCommitStatuses.includes(sent.error.status!) && commit.hash !== target.head;
     if (!sent.ok && !isGone) return `the status of ${shortHashOf(commit.hash)} was not set: ${sent.error.text}`;
 
     await changeSource(records, name, ({ source }) =>
@@ -82,19 +82,18 @@ async function sendComment(
   pull: PullTarget,
   { records, forge, urlOf }: ReportParts,
 ): Promise<string | undefined> {
-  const url = pull.isClosed ? undefined : await urlOf(pull.app);
-  const news = newsOf(pull);
-  const text = pull.isClosed
-    ? `The preview \`${pull.app}\` is removed.`
-    : `**Preview \`${pull.app}\`**: ${url ?? 'no address yet'}\n\n${shortHashOf(pull.attempts.at(-1)!.commit.hash)}: ${publicTextOf(name, pull.attempts.at(-1)!)}`;
+  const last = pull.attempts.at(-1)!;
+  const heading = `**Preview \`${pull.app}\`**: ${pull.isClosed ? 'it is removed' : ((await urlOf(pull.app)) ?? 'no address')}`;
+  const text = pull.isClosed ? heading : `${heading}\n\n${shortHashOf(last.commit.hash)}: ${publicTextOf(name, last)}`;
 
-  const sent = await forge.setComment(pull.number, `<!-- selfman ${name} -->`, text);
+  const sent = await forge.setComment(pull.number, pull.comment?.id, text);
+  const comment = { id: sent.ok ? sent.value : undefined, news: newsOf(pull) };
   if (!sent.ok && !pull.isClosed)
     return `the comment in pull request ${pull.number} was not written: ${sent.error.text}`;
 
   await changeSource(records, name, ({ source }) => ({
     ...source,
-    pulls: source.pulls.map((one) => (one.number === pull.number ? { ...one, comment: news } : one)),
+    pulls: source.pulls.map((one) => (one.number === pull.number ? { ...one, comment } : one)),
   }));
   return undefined;
 }
@@ -107,8 +106,8 @@ function publicTextOf(name: string, attempt: Attempt): string {
   return `${state === 'failed' ? 'Failed' : 'Cancelled'}. See: selfman git log ${name} ${number}`;
 }
 
-export function isCommentDue(pull: PullTarget): boolean {
-  return pull.attempts.length > 0 && newsOf(pull) !== pull.comment;
+function isCommentDue(pull: PullTarget): boolean {
+  return pull.attempts.length > 0 && newsOf(pull) !== pull.comment?.news;
 }
 
 function newsOf({ isClosed, attempts }: PullTarget): string {

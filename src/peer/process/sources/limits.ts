@@ -30,9 +30,16 @@ export const plannerErrorLengthMax = 2_000;
 export const forgeMsMax = 15_000;
 export const forgeBytesMax = 16 * 1024 * 1024;
 export const forgeRedirectsMax = 3;
-/** The size of a page, which is Gitea's usual limit, and the pages of one list. */
-export const forgePageSize = 50;
-export const forgePagesMax = 40;
+/** The size of a page, which Gitea lowers to its own limit, and the pages of one list. */
+export const forgePageSize = 100;
+export const forgePagesMax = 20;
+/** The responses that are kept for one token, so that GitHub can answer "not modified", and the tokens. */
+export const cachedResponsesMax = 400;
+export const forgeClientsMax = 400;
+/** GitHub asks for this pause between writes, and for at least the second one after a rate limit. */
+export const writePauseMs = 1_000;
+export const rateLimitMsMin = 60_000;
+export const rateLimitMsMax = 3_600_000;
 /** GitHub refuses a longer description of a status. */
 export const statusLengthMax = 140;
 /** The characters of the problem of a deployment or a check. */

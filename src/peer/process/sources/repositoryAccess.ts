@@ -6,10 +6,10 @@ import { systemRecords } from '../../../store/records/index.ts';
 import { type RecordStore, unreachable } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import { newDeployKey } from './deployKey.ts';
+import type { Forges } from './forges.ts';
 import { draftKeyKeptMs } from './limits.ts';
 import type { ProjectPlanner, RepositoryLogin } from './projectPlanner.ts';
 import { apisOf, parseRepositoryUrl, type RepositoryUrl } from './repositoryUrl.ts';
-import { forgeOf } from './sourceCheck.ts';
 
 export interface AccessParts {
   readonly records: RecordStore;
@@ -80,7 +80,7 @@ function refusalOf(problem: string, token: string | undefined, key: DeployKey | 
 
 /** Returns the address of the API that knows the repository; undefined if its host has none. */
 export async function findApi(
-  seal: SecretSeal,
+  forges: Forges,
   { login, known }: ReachedBranch,
   { api: given = known?.api, previewsMax }: SourceRequest,
 ): Promise<Result<string | undefined, string>> {
@@ -90,7 +90,7 @@ export async function findApi(
   const problems: string[] = [];
 
   for (const api of given === undefined ? apisOf(repositoryOf(login.url)) : [given]) {
-    const found = await forgeOf({ ...login, api }, seal)?.probe();
+    const found = await forges.of({ ...login, api })?.probe();
     if (found?.ok) return success(api);
 
     problems.push(`${api} (${found?.error.text ?? 'its token cannot be opened'})`);

@@ -1,11 +1,12 @@
 import { randomBytes } from 'node:crypto';
 import { appsMax, type Consent, isRemoved, type Source, targetsOf, withTargets } from '../../../apps/hosting/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
-import type { SourceAccess, SourceRequest } from '../../../management/httpApi/index.ts';
+import { isDeploying, type SourceAccess, type SourceRequest } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
+import type { Forges } from './forges.ts';
 import { revisionBytes, webhookSecretBytes } from './limits.ts';
 import { type AccessParts, findApi, type ReachedBranch, reachBranch } from './repositoryAccess.ts';
 import { changeSource, logRecordOf, readSource, replaceSource, wake } from './sourceRecords.ts';
@@ -13,6 +14,7 @@ import { optionsIn } from './sourceRequest.ts';
 
 export interface SourceAdminInit extends AccessParts {
   readonly root: Root;
+  readonly forges: Forges;
   webhookUrlsOf(app: string): Promise<readonly string[]>;
 }
 
@@ -39,7 +41,7 @@ export class SourceAdmin {
     by: string,
     left: AbortSignal,
   ): Promise<Result<SourceAccess, string>> {
-    const { root, records, seal } = this.#init;
+    const { root, records, forges } = this.#init;
     if (!(await reachesLevel(root, levelFor.sources)))
       return failure('following a branch needs the current version on all peers. Upgrade them first');
 
@@ -49,7 +51,7 @@ export class SourceAdmin {
       return failure(deployKey === undefined ? text : `${text}. ${keyAdviceFor(deployKey)}`);
     }
 
-    const api = await findApi(seal, reached.value, request);
+    const api = await findApi(forges, reached.value, request);
     if (!api.ok) return api;
     if (left.aborted) return failure('the client has left');
 
@@ -76,8 +78,7 @@ export class SourceAdmin {
           : `${name} has pull requests of another URL. Remove their previews first: selfman git unfollow ${name}`,
       );
 
-    const wasHeld = state !== undefined && (state.source.isEnding === true || isRemoved(state.source, state.states));
-    const source = this.#sourceOf(name, following, state?.source, wasHeld);
+    const source = this.#sourceOf(name, following, state?.source);
 
     await replaceSource(tx, name, stored, source);
     tx.delete(draftKeys.at(name));
@@ -86,7 +87,7 @@ export class SourceAdmin {
   }
 
   /** A change of only the token or of the previews deploys nothing, so it does not end a rollback. */
-  #sourceOf(app: string, following: Following, former: Source | undefined, wasHeld: boolean): Source {
+  #sourceOf(app: string, following: Following, former: Source | undefined): Source {
     const { seal } = this.#init;
     const { login, branch, head, request, api, by, known } = following;
     const { folder, previewsMax, previewValues } = request;
@@ -94,7 +95,8 @@ export class SourceAdmin {
 
     const settings = JSON.stringify([login.url, branch, folder, options]);
     const isSame = settings === JSON.stringify([former?.url, former?.main.branch, former?.folder, former?.options]);
-    const isRequested = isSame && !wasHeld ? former!.main.isRequested : true;
+    const kept = isSame && !former!.isEnding ? former : undefined;
+    const isRequested = kept === undefined || kept.main.isRequested;
 
     // No report is owed for what was deployed before the host was known.
     const attempts = (former?.main.attempts ?? []).map((one) =>
@@ -115,6 +117,7 @@ export class SourceAdmin {
       count: former?.count ?? 0,
       main: { app, branch, head, isRequested, attempts },
       pulls: former?.pulls ?? [],
+      hasReleased: kept?.hasReleased,
     };
   }
 
@@ -125,8 +128,9 @@ export class SourceAdmin {
     const done = await changeSource(this.#init.records, name, ({ source }) => {
       isKnown = true;
       const pulls = source.pulls.map((pull) => ({ ...pull, isClosed: true }) as const);
+      const owesStatus = source.api !== undefined && source.main.attempts.some(isDeploying);
 
-      return pulls.length === 0 ? undefined : { ...source, pulls, isEnding: true };
+      return pulls.length === 0 && !owesStatus ? undefined : { ...source, pulls, isEnding: true };
     });
 
     if (!done.ok) return done;

@@ -1,10 +1,9 @@
 /** Asks a repository for the heads of its branches, and its host for the open pull requests. */
 import type { BranchState, OpenPull, Source } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import type { SecretSeal } from '../core/secretSeal.ts';
-import { Forge } from './forge.ts';
+import type { Forge } from './forge.ts';
+import type { Forges } from './forges.ts';
 import type { ProjectPlanner } from './projectPlanner.ts';
-import { parseRepositoryUrl } from './repositoryUrl.ts';
 
 export interface SourceCheck extends BranchState {
   /** A part of it has failed. */
@@ -13,27 +12,16 @@ export interface SourceCheck extends BranchState {
 
 export interface CheckParts {
   readonly planner: ProjectPlanner;
-  readonly seal: SecretSeal;
+  readonly forges: Forges;
   readonly stopping: AbortSignal;
-}
-
-/** Returns undefined if the host has no known API. */
-export function forgeOf(
-  { url, api, token }: Pick<Source, 'url' | 'api' | 'token'>,
-  seal: SecretSeal,
-): Forge | undefined {
-  const repository = parseRepositoryUrl(url);
-  if (!repository.ok || api === undefined || token === undefined || !seal.canOpen(token)) return undefined;
-
-  return new Forge(api, repository.value.path, seal.open(token));
 }
 
 /** A failure of the API does not hold the branch up. */
 export async function checkSource(
   source: Source,
-  { planner, seal, stopping }: CheckParts,
+  { planner, forges, stopping }: CheckParts,
 ): Promise<Result<SourceCheck, string>> {
-  const forge = source.previewsMax ? forgeOf(source, seal) : undefined;
+  const forge = source.previewsMax ? forges.of(source) : undefined;
   const listed = forge && (await readPulls(source, forge));
   const pulls = listed?.ok ? listed.value : undefined;
 

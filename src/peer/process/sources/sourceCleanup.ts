@@ -1,10 +1,11 @@
 /** Removes the previews of closed pull requests, and the records of branches that are no longer followed. */
-import { isRemoved, type PullTarget, removalOf } from '../../../apps/hosting/index.ts';
+import { isRemoved, type PullTarget, removalOf, type Target } from '../../../apps/hosting/index.ts';
+import { isDeploying } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordStore, RecordTransaction } from '../core/recordStore.ts';
 import type { HostedApps } from '../hosting/index.ts';
 import { pendingSilentMsMax, wholeSystem } from '../workflows/index.ts';
-import { isCommentDue } from './forgeReports.ts';
+import { isReportDue } from './forgeReports.ts';
 import { changeSource, type SourceState, wake } from './sourceRecords.ts';
 
 const { pendingChanges, workflows } = systemRecords;
@@ -15,7 +16,7 @@ export function hasCleanupDue(state: SourceState): boolean {
   return isEnding === true || isForgotten(state) || pulls.some(({ isClosed }) => isClosed);
 }
 
-/** `isReporting`: the host takes comments, so a closed pull request waits for its last one. */
+/** `isReporting`: the host takes reports, so a target waits for its last one. */
 export async function cleanUp(
   records: RecordStore,
   apps: Pick<HostedApps, 'removePreview'>,
@@ -27,21 +28,29 @@ export async function cleanUp(
 
   await changeSource(records, source.main.app, async (state, tx) => {
     const { pulls, isEnding, main } = state.source;
+    const mustWait = (target: Target): boolean => isReporting && owesReport(target, state);
     const kept: PullTarget[] = [];
 
     for (const pull of pulls) {
-      const isDone = pull.isClosed && !(isReporting && isCommentDue(pull)) && (await isGone(tx, pull, state));
+      const isDone = pull.isClosed && !mustWait(pull) && (await isGone(tx, pull, state));
       if (!isDone) kept.push(pull);
       else if (pull.attempts.length > 0) tx.delete(pendingChanges.at(pull.app));
     }
 
     const isOver = isEnding || (isForgotten(state) && !(await isRecovering(tx)));
-    if (isOver && kept.length === 0) return undefined;
+    if (isOver && kept.length === 0 && !mustWait(main)) return undefined;
 
     // One of them may be open again, and another may get its place.
     if (kept.length < pulls.length) await wake(tx, main.app);
     return { ...state.source, pulls: kept };
   });
+}
+
+/** The rollout of a stopped application may never end. */
+function owesReport(target: Target, { states }: SourceState): boolean {
+  const isEnding = target.attempts.some(isDeploying) && !states.get(target.app)!.app?.isStopped;
+
+  return isEnding || isReportDue(target);
 }
 
 /** A peer that has not noticed the cancellation of its deployment yet could mark the preview again. */

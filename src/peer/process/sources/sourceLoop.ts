@@ -10,14 +10,16 @@ import type { MaintenanceTerm } from '../records/index.ts';
 import { CheckSchedule } from './checkSchedule.ts';
 import { CommitDeployment, type DeploymentParts } from './commitDeployment.ts';
 import { hasReportsDue, sendReports } from './forgeReports.ts';
+import type { Forges } from './forges.ts';
 import { buildsMax, checksMax, idleTickMs, previewBuildsMax, sourceTickMs } from './limits.ts';
-import { checkSource, forgeOf } from './sourceCheck.ts';
+import { checkSource } from './sourceCheck.ts';
 import { cleanUp, hasCleanupDue } from './sourceCleanup.ts';
 import { changeSource, type SourceState } from './sourceRecords.ts';
 
 export interface SourceLoopInit extends DeploymentParts {
   readonly apps: Pick<HostedApps, 'deployInTurn' | 'removePreview'>;
   readonly manager: Pick<MaintenanceTerm, 'acquire'>;
+  readonly forges: Forges;
   readonly log: Log;
   urlOf(app: string): Promise<string | undefined>;
 }
@@ -36,6 +38,8 @@ export class SourceLoop {
   /** The targets that this peer builds, by their applications. */
   readonly #building = new Map<string, Target>();
   #checks = 0;
+  /** A build has ended since the last tick, so a pull request that has waited for that may begin. */
+  #hasNewRoom = false;
 
   constructor(init: SourceLoopInit) {
     this.#init = init;
@@ -64,12 +68,16 @@ export class SourceLoop {
 
     for (const name of this.#schedules.keys()) if (!all.has(name)) this.#schedules.delete(name);
 
+    const hasNewRoom = this.#hasNewRoom;
+    this.#hasNewRoom = false;
+
     for (const [name, source] of all) {
       const schedule = this.#schedules.get(name) ?? new CheckSchedule();
       this.#schedules.set(name, schedule);
       schedule.onRecords(source.revision, wakes.get(name));
 
-      if (isUnfinished(source) || schedule.isDue(performance.now()))
+      const mayBegin = hasNewRoom && source.pulls.length > 0;
+      if (mayBegin || isUnfinished(source) || schedule.isDue(performance.now()))
         this.#once(this.#passing, name, () => this.#pass(records, name, schedule));
     }
   }
@@ -134,17 +142,20 @@ export class SourceLoop {
     this.#building.set(target.app, target);
 
     const deployment = new CommitDeployment(this.#init, source, target);
-    void this.#logged(deployment.run(records)).finally(() => this.#building.delete(target.app));
+    void this.#logged(deployment.run(records)).finally(() => {
+      this.#building.delete(target.app);
+      this.#hasNewRoom = true;
+    });
   }
 
   /** It reads the source itself, because an earlier report may have ended since the pass read it. */
   async #report(records: RecordStore, name: string, schedule: CheckSchedule): Promise<void> {
-    const { seal, urlOf } = this.#init;
+    const { forges, urlOf } = this.#init;
     const found = await records.get(sources.at(name));
     const source = found.ok ? found.value : undefined;
     if (source === undefined) return;
 
-    const forge = forgeOf(source, seal);
+    const forge = forges.of(source);
     const problem = forge ? await sendReports(source, { records, forge, urlOf }) : 'its token cannot be opened';
 
     schedule.onReport(problem, performance.now());

@@ -1,6 +1,7 @@
 /** Reads and changes a followed branch together with the records of its applications. */
 import {
   type DeployKey,
+  previewLifeMs,
   type Source,
   settledSource,
   type Target,
@@ -22,7 +23,7 @@ export interface SourceState {
 type Change = (state: SourceState, tx: RecordTransaction) => Source | undefined | Promise<Source | undefined>;
 
 const { apps, pendingChanges, previews, sourceLogs, sourceProblems, sources, sourceWakes } = systemRecords;
-const unused: TargetState = { app: undefined, turn: { kind: 'lost' }, isEnding: false };
+const unused: TargetState = { app: undefined, turn: { kind: 'lost' }, isEnding: false, isRecent: false };
 
 /** Returns the source with the present state of its deployments. */
 export async function readSource(tx: RecordTransaction, stored: Source): Promise<SourceState> {
@@ -102,8 +103,9 @@ async function readStates(tx: RecordTransaction, source: Source): Promise<Target
 
     const app = await tx.get(apps.at(name));
     const pending = last?.state === 'building' ? await tx.get(pendingChanges.at(name)) : undefined;
+    const isRecent = last !== undefined && Date.now() - last.beganMs < previewLifeMs;
 
-    return [name, { app, isEnding, turn: turnStateOf(pending?.find(({ id }) => id === last!.turn)) }];
+    return [name, { app, isEnding, isRecent, turn: turnStateOf(pending?.find(({ id }) => id === last!.turn)) }];
   };
 
   return new Map(await Promise.all(targetsOf(source).map(stateOf)));

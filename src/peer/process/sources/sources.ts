@@ -7,6 +7,7 @@ import type { HostedApps } from '../hosting/index.ts';
 import type { MaintenanceTerm, SystemPolicy } from '../records/index.ts';
 import { type AppRuntime, AppStore } from '../runtime/index.ts';
 import { ClientPlans } from './clientPlans.ts';
+import { Forges } from './forges.ts';
 import { plannerOf } from './plannerProcess.ts';
 import { ProjectPlanner } from './projectPlanner.ts';
 import { SourceAdmin } from './sourceAdmin.ts';
@@ -37,7 +38,7 @@ export class Sources {
     const { records } = root;
     const { seal, runner } = runtime;
     const planner = new ProjectPlanner({ apps, policy, seal, run: plannerOf(runtime) });
-    const parts = { root, records, apps, planner, seal };
+    const parts = { root, records, apps, planner, seal, forges: new Forges(seal) };
 
     this.#init = init;
     this.#store = new AppStore(records, async () => (await root.state()).view);
