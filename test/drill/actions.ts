@@ -46,6 +46,18 @@ export const actions: readonly Action[] = [
   { name: 'overlapping-releases', run: overlapReleases },
   { name: 'cancelled-release', canAlert: true, run: cancelRelease },
   { name: 'cancelled-restore', run: cancelRestore },
+  { name: 'update', run: ({ box }, machine) => box!.update(machine) },
+  { name: 'bad-update', run: ({ box }, machine) => box!.refuseUpdate(machine) },
+  {
+    name: 'mistaken-removal',
+    canAlert: true,
+    async run(_system, machine, random) {
+      const app = random.pick(['shop', 'box']);
+
+      await machine.selfman(`apps remove ${app}`, commandMsMax);
+      await machine.selfman(`apps restore ${app}`, commandMsMax);
+    },
+  },
   {
     name: 'join',
     async run(system, machine) {

@@ -26,7 +26,10 @@ const interruption = new Promise<number>((resolve) => {
   });
 });
 
-const system = new System({ hasRepository: faults.some((name) => name.endsWith('restore')) });
+const system = new System({
+  hasRepository: faults.some((name) => name.endsWith('restore')),
+  hasRegistry: faults.some((name) => name.endsWith('update')),
+});
 const ending = new AbortController();
 
 async function run(): Promise<number> {

@@ -11,6 +11,7 @@ import { History } from './history.ts';
 import { HubAccess } from './hubAccess.ts';
 import { backupEveryMs, commandMsMax } from './limits.ts';
 import { type Defect, Outside } from './outside.ts';
+import { UpdatedBox } from './updates.ts';
 
 export const membersMin = 3;
 
@@ -27,11 +28,14 @@ export class System {
   readonly spares: Machine[] = this.bed.machines.slice(membersMin);
   /** The time at which the first release was live. */
   liveMs = 0;
+  /** Missing if the container is built from its Dockerfile. */
+  readonly box: UpdatedBox | undefined;
   readonly #hardware = new Map<Machine, Hardware>();
   readonly #hasRepository: boolean;
   #releases = 0;
 
-  constructor({ hasRepository }: { hasRepository: boolean }) {
+  constructor({ hasRepository, hasRegistry }: { hasRepository: boolean; hasRegistry: boolean }) {
+    this.box = hasRegistry ? new UpdatedBox(this.bed) : undefined;
     this.#hasRepository = hasRepository;
   }
 
@@ -55,7 +59,7 @@ export class System {
     await bed.first.selfman('policy set policy.yaml');
     if (this.#hasRepository) await bed.first.selfman('backups key');
 
-    await deployContainer(bed.first);
+    await (this.box?.deploy(bed.first) ?? deployContainer(bed.first));
     await this.deploy(bed.first);
     this.liveMs = performance.now();
   }
