@@ -1,5 +1,5 @@
 /** The version in package.json. It is repeated here because a bundled program has no package.json. */
-export const version = '0.6.1';
+export const version = '0.7.0';
 
 /** Compares the numbers of two versions, without endings such as `-rc.1`. */
 export function isOlder(one: string, other: string): boolean {
