@@ -135,6 +135,6 @@ async function removeAndBringBack({ ui, machine }: Stage): Promise<void> {
   await ui.card('Previews').waitFor({ state: 'detached' });
 
   await ui.act('Bring shop back');
-  await ui.outcome('shop is back.');
+  await ui.outcome('shop is back, as it was before its removal.');
   expect(await eventually(() => machine.request('shop', '/'))).toBe('second');
 }

@@ -367,6 +367,7 @@ export {
   environmentOfPull,
   isPull,
   type PullTarget,
+  restoredSource,
   type Source,
   type Target,
   targetsOf,

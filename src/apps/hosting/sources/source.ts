@@ -79,6 +79,8 @@ export interface Source {
   readonly pulls: readonly PullTarget[];
   /** Its application has had a release, so the lack of one means that it was removed. */
   readonly hasReleased?: true | undefined;
+  /** SOURCE-9: it comes from a backup, whose system may still run. Nothing is fetched or reported. */
+  readonly isPaused?: true | undefined;
   /** It is no longer followed. The record stays until its previews are gone, and its commits have their statuses. */
   readonly isEnding?: true | undefined;
 }
@@ -105,4 +107,9 @@ export function withAttempt(source: Source, number: number, change: (attempt: At
     ...target,
     attempts: target.attempts.map((attempt) => (attempt.number === number ? change(attempt) : attempt)),
   }));
+}
+
+/** Returns a source of a backup as it is restored. Backups have no previews. */
+export function restoredSource(source: Source): Source {
+  return { ...source, pulls: [], isPaused: true };
 }

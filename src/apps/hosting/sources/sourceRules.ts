@@ -97,7 +97,7 @@ export function withCheck(source: Source, { heads, pulls }: BranchState): Source
 
 /** Returns the targets that need a try now: the branch first, then the newest pull requests that have room. */
 export function dueTargetsOf(source: Source, states: TargetStates): readonly Target[] {
-  if (source.isEnding || isRemoved(source, states)) return [];
+  if (source.isEnding || source.isPaused || isRemoved(source, states)) return [];
 
   const isDue = (target: Target): boolean => needsTry(target, states.get(target.app)!);
   const hasPlace = (pull: PullTarget): boolean => holdsPlace(pull, states.get(pull.app)!);
@@ -180,6 +180,7 @@ export function holdOf(source: Source, states: TargetStates): string | undefined
   const { app } = states.get(name)!;
   if (source.isEnding) return 'it is no longer followed';
   if (isRemoved(source, states)) return `${name} is removed`;
+  if (source.isPaused) return `it comes from a backup. To go on, run: selfman git follow ${name}`;
   if (app?.isStopped) return `${name} is stopped`;
 
   const last = attempts.at(-1);

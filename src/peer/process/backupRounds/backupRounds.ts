@@ -131,14 +131,16 @@ export class BackupRounds {
 
     const hasJobEnded = this.#wasBusy && !this.#isBusy;
     if (this.#seen?.dueMs !== dueMs || hasJobEnded || performance.now() - this.#seen.atMs >= recordsCheckMs) {
-      const [inventory, users, functions] = await Promise.all([
+      const [inventory, users, functions, sources] = await Promise.all([
         readInventory(records),
         records.list(systemRecords.users),
         records.list(systemRecords.functions),
+        records.list(systemRecords.sources),
       ]);
-      if (!inventory.ok || !users.ok || !functions.ok) return;
+      if (!inventory.ok || !users.ok || !functions.ok || !sources.ok) return;
 
-      const others = [dueMs, policyVersion, [...users.value], [...functions.value], authority()];
+      const followed = [...sources.value.values()].map(({ revision }) => revision);
+      const others = [dueMs, policyVersion, [...users.value], [...functions.value], followed, authority()];
       const fingerprint = fingerprintOf(inventory.value, others);
       this.#seen = { atMs: performance.now(), dueMs, fingerprint };
       await this.#storeChecks(inventory.value);

@@ -1,6 +1,7 @@
 import {
   type App,
   operatorStop,
+  restoredSource,
   type Source,
   stoppingStoresOf,
   storeStopOf,
@@ -35,7 +36,7 @@ const replaced: RecordRule['merged'] = (_present, saved) => saved;
 const rules: readonly RecordRule[] = [
   { of: policy, isValid: isPolicy, merged: replaced },
   { of: holds, isValid: isListOfNames, merged: replaced },
-  { of: sources, isValid: isSource, merged: replaced },
+  { of: sources, isValid: isSource, merged: (_present, saved) => JSON.stringify(restoredSource(JSON.parse(saved))) },
   { of: functions, isValid: areLibraries, merged: replaced },
   { of: decisions, isValid: isDecision, merged: (present, saved) => present ?? saved },
   // The next decision gets a number that neither system has used.

@@ -82,7 +82,7 @@ export function totalRecovery(host: RecoveryHost): Workflow<RecoveryInput, State
       { text: 'restores the databases and folders', run: ofData(restoreParts) },
       { text: 'restores the videos', run: ofData(restoreStreams) },
       { text: 'waits for the images', run: ofData(awaitImages), commit: noteData },
-      { text: 'takes over from the old system', run: (context) => recovery.takeOver(context), commit: startApps },
+      { text: 'takes over from the old system', run: (context) => recovery.takeOver(context), commit: resume },
       { text: 'restores the policy', run: (context) => recovery.finish(context) },
     ],
   };
@@ -199,6 +199,14 @@ async function noteData(tx: RecordTransaction): Promise<void> {
   const record = (await tx.get(repository))!;
 
   tx.put(repository, { ...record, recovery: record.recovery && { ...record.recovery, hasData: true } });
+}
+
+async function resume(tx: RecordTransaction, commit: Commit): Promise<void> {
+  await startApps(tx, commit);
+  if (!commit.input.isTakeover) return;
+
+  const { sources } = systemRecords;
+  for (const [name, source] of await tx.list(sources)) tx.put(sources.at(name), { ...source, isPaused: undefined });
 }
 
 /** An application that an operator has stopped meanwhile stays stopped. */

@@ -1,5 +1,13 @@
 import { randomBytes } from 'node:crypto';
-import { appsMax, type Consent, isRemoved, type Source, targetsOf, withTargets } from '../../../apps/hosting/index.ts';
+import {
+  appsMax,
+  type Consent,
+  holdOf,
+  isRemoved,
+  type Source,
+  targetsOf,
+  withTargets,
+} from '../../../apps/hosting/index.ts';
 import { failure, levelFor, type Result, success } from '../../../foundation/base/index.ts';
 import { isDeploying, type SourceAccess, type SourceRequest } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
@@ -128,7 +136,7 @@ export class SourceAdmin {
     const done = await changeSource(this.#init.records, name, ({ source }) => {
       isKnown = true;
       const pulls = source.pulls.map((pull) => ({ ...pull, isClosed: true }) as const);
-      const owesStatus = source.api !== undefined && source.main.attempts.some(isDeploying);
+      const owesStatus = source.api !== undefined && !source.isPaused && source.main.attempts.some(isDeploying);
 
       return pulls.length === 0 && !owesStatus ? undefined : { ...source, pulls, isEnding: true };
     });
@@ -147,6 +155,7 @@ export class SourceAdmin {
 
       if (source.isEnding) problem = unknownSource(name);
       else if (target === undefined) problem = `${name} knows no open pull request ${pull} of its own repository`;
+      else if (source.isPaused) problem = holdOf(source, states);
       else if (isRemoved(source, states)) problem = `${name} is removed. Run: selfman apps restore ${name}`;
       else if (states.get(target.app)!.app?.isStopped)
         problem = `${target.app} is stopped. Run: selfman apps start ${target.app}`;

@@ -71,7 +71,7 @@ export class SourceLoop {
     const hasNewRoom = this.#hasNewRoom;
     this.#hasNewRoom = false;
 
-    for (const [name, source] of all) {
+    for (const [name, source] of [...all].filter(([, one]) => !one.isPaused)) {
       const schedule = this.#schedules.get(name) ?? new CheckSchedule();
       this.#schedules.set(name, schedule);
       schedule.onRecords(source.revision, wakes.get(name));
@@ -85,7 +85,7 @@ export class SourceLoop {
   /** SOURCE-1: a deployment begins only right after a check, so it never takes a head that is known to be old. */
   async #pass(records: RecordStore, name: string, schedule: CheckSchedule): Promise<void> {
     const settled = await changeSource(records, name);
-    if (!settled.ok || settled.value === undefined) return;
+    if (!settled.ok || settled.value === undefined || settled.value.source.isPaused) return;
 
     const { source } = settled.value;
     const [next] = this.#startable(settled.value);

@@ -86,7 +86,7 @@ export function bringBackButton(name: string, login: LoginReport): ComponentChil
   };
   const bringBack = async (): Promise<string> => {
     await sendChange(login, 'POST', `apps/${name}/restore`);
-    return `${name} is back.`;
+    return `${name} is back, as it was before its removal.`;
   };
 
   return mayDeploy(login) && action('Bring back', question, bringBack);

@@ -2,6 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { isLoggedOut, Shared, useIsActive, useShared } from './shared.ts';
 
 export const noAnswer = 'This peer does not answer. It has stopped or cannot be reached.';
+const mayHaveChanged = 'A change may have been made all the same.';
 const timeoutMs = 30_000;
 const retryMs = 3_000;
 
@@ -31,7 +32,7 @@ export async function request(path: string, init: RequestInit = {}): Promise<Res
   const response = await fetch(url, { cache: 'no-store', signal: AbortSignal.timeout(timeoutMs), ...init }).catch(
     () => undefined,
   );
-  if (response === undefined) throw new Error(noAnswer);
+  if (response === undefined) throw new Error(init.method === undefined ? noAnswer : `${noAnswer} ${mayHaveChanged}`);
   if (response.ok) return response;
 
   const { status, headers } = response;
