@@ -162,7 +162,8 @@ test('the audit trail has the backups that users download', async () => {
 });
 
 test('the audit trail marks the requests that are refused', async () => {
-  await (await http(ownLogin, 'POST', '/tokens/empty')).arrayBuffer();
+  for (const login of [['read', 'secret'] as const, ownLogin])
+    await (await http(login, 'POST', '/tokens/empty')).arrayBuffer();
 
   await vi.waitFor(async () => {
     const trail = (await (await http(ownLogin, 'GET', '/audit?limit=500')).json()) as AuditReport[];

@@ -92,8 +92,8 @@ test('TOKEN-1: no operation lets a token read, enter or change another applicati
     'GET /operations',
     'GET /points',
     'GET /removed-apps',
-    'GET /status',
     'GET /sources',
+    'GET /status',
     'GET /updates',
     'POST /operations/cancel',
   ];
