@@ -1,4 +1,4 @@
-import { errorLengthMax, errorTailBytesMax } from './limits.ts';
+import { errorLengthMax, errorTailBytesMax, hiddenLengthMin } from './limits.ts';
 
 const error = /^(([A-Z]\w*)?(Error|Exception)\b|\[Error:|error:|ERROR:|FATAL:|PANIC:)/;
 const goPanic = /^(panic|fatal error): /;
@@ -34,8 +34,11 @@ export class ErrorTail {
     this.#text = text.slice(-errorTailBytesMax);
   }
 
-  /** Appends the reason to `ending`: the panic before a stack of Go, the last line with an error, or else the last line. */
-  explain(ending: string): string {
+  /**
+   * Appends the reason to `ending`: the panic before a stack of Go, the last line with an error, or else the last line.
+   * It hides `secrets`, because the role `read` and the receivers of alerts see the result.
+   */
+  explain(ending: string, secrets: Readonly<Record<string, string>> = {}): string {
     const lines = this.#text.split('\n').map((line) => line.trim());
     const panic = goFrame.test(this.#text) ? this.#panic : undefined;
     this.#text = '';
@@ -46,6 +49,16 @@ export class ErrorTail {
     if (reason === undefined) return ending;
 
     const hint = this.#advice.find(([pattern]) => pattern.test(reason))?.[1];
-    return `${ending}, ${reason.slice(0, errorLengthMax)}${hint === undefined ? '' : `. ${hint}`}`;
+    const shown = withoutSecrets(reason, Object.values(secrets));
+    return `${ending}, ${shown.slice(0, errorLengthMax)}${hint === undefined ? '' : `. ${hint}`}`;
   }
+}
+
+/** Also hides the password in each URL, such as that of a database. */
+function withoutSecrets(line: string, values: readonly string[]): string {
+  const texts = values.flatMap((value) => value.split(/[\r\n]/)).map((text) => text.trim());
+  const longestFirst = texts.filter(({ length }) => length >= hiddenLengthMin).sort((a, b) => b.length - a.length);
+  const hidden = longestFirst.reduce((rest, text) => rest.replaceAll(text, '***'), line);
+
+  return hidden.replace(/(:\/\/[^\s/:@]*:)[^\s/@]+@/g, '$1***@');
 }

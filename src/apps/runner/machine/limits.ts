@@ -81,3 +81,5 @@ export const pipesMsMax = 5_000;
 export const buildSecretBytesMax = 100 * 1024;
 /** A shorter secret, or line of one, is not masked: it would hide ordinary output, and its places would reveal it. */
 export const maskedLengthMin = 4;
+/** The cause of a failure hides secrets of this length or more. Shorter values are mostly settings, such as a port. */
+export const hiddenLengthMin = 8;
