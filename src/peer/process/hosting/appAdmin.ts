@@ -61,7 +61,7 @@ import {
 import { existing, unknownApp } from './appLifecycle.ts';
 import { unnamedLosses, wouldUndoDomains } from './appSetup.ts';
 import { withNextRelease } from './releaseBasis.ts';
-import { differingSecrets, listedSecrets, neededSecrets, secretsAsIn, secretsForCopy } from './releaseSecrets.ts';
+import { differingSecrets, listedSecrets, needsSecret, secretsAsIn, secretsForCopy } from './releaseSecrets.ts';
 import { withSecretsAsVariables } from './releaseVariables.ts';
 
 /** A command of an operator. */
@@ -462,8 +462,10 @@ export class AppAdmin {
       for (const release of [currentRelease(deployed), releaseOf(deployed, deployed.live)]) refuseOpen(release);
 
     const secrets = this.#sealed(app.secrets, values);
-    const used = [app.releases.at(-1), currentRelease(app)].flatMap(neededSecrets);
-    const lost = used.find((secret) => Object.hasOwn(values, secret) && values[secret] === undefined);
+    const removed = Object.keys(values).filter((secret) => values[secret] === undefined);
+    const lost = removed.find(
+      (secret) => needsSecret(app.releases.at(-1), secret) || needsSecret(currentRelease(app), secret),
+    );
     if (lost !== undefined) throw new Error(`${app.name} uses the secret ${lost}. Deploy it without that first`);
 
     return withRenewedRemoval({ ...app, secrets });

@@ -3,7 +3,9 @@ import {
   type App,
   type AppPlan,
   entryOf,
+  expand,
   generatedSecretsOf,
+  isPassable,
   type ReleaseContent,
   releaseValuePrefix,
 } from '../../../apps/hosting/index.ts';
@@ -29,8 +31,20 @@ export function listedSecrets({ services, jobs, buildSecrets = [] }: AppPlan): r
 }
 
 /** Returns the secrets without which a release cannot be made again. */
-export function neededSecrets(release: ReleaseContent | undefined): readonly string[] {
+function neededSecrets(release: ReleaseContent | undefined): readonly string[] {
   return release === undefined || release.hasAllSecrets ? [] : listedSecrets(release);
+}
+
+/** Whether a release lists a secret, or has a variable or a command that cannot do without it. */
+export function needsSecret(release: ReleaseContent | undefined, secret: string): boolean {
+  if (release === undefined) return false;
+
+  const parts = [...release.services, ...release.jobs].filter(({ references }) => references?.includes(secret));
+  const templates = parts.flatMap(({ environment, command }) => [...Object.values(environment), command]);
+  const needsValue = (template: string): boolean =>
+    !expand(template, (name) => (name === secret ? undefined : name)).ok;
+
+  return neededSecrets(release).includes(secret) || (isPassable(secret, release) && templates.some(needsValue));
 }
 
 /** Returns the names that have different values, or only one. Equal values need not be sealed alike. */

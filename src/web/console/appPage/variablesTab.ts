@@ -91,7 +91,8 @@ function EditsCard({ app, edits, setEdits, login }: EditsProps): JSX.Element {
 
 function sourceOf({ source, localSource, hasSecret }: VariableReport): string {
   if (source === 'local') return `${localSource}, at the last deployment`;
-  if (source === 'file' && hasSecret) return `${sources.file}, which ignores your secret`;
+  if (source === 'file' && hasSecret)
+    return `${sources.file}, which ignores your secret. If its value is a default, deploy the file again under Source`;
 
   return sources[source];
 }
