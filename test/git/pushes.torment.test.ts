@@ -1,6 +1,6 @@
 /** A followed branch on three peers, with Gitea. */
 import { beforeAll, expect, test, vi } from 'vitest';
-import { reportOf } from '../fixtures/containers/projects.ts';
+import { reportOf, writeFiles } from '../fixtures/containers/projects.ts';
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { Gitea, type Repository } from '../fixtures/testBed/gitea.ts';
@@ -211,4 +211,28 @@ test('SSH gets a deploy key, and a folder skips the commits of others', async ()
 
   await first.selfman('apps remove blog --forget');
   await eventually(async () => expect(await first.selfman('git status')).not.toContain('blog'), commandMsMax);
+});
+
+test('a preview loses a withdrawn value, and begins anew at another URL', async () => {
+  const tool = await gitea.createRepository('team', 'tool');
+  const server =
+    "require('http').createServer((_, out) => out.end([process.env.A, process.env.B].join())).listen(process.env.PORT)";
+  await tool.push({ 'server.js': server });
+  await tool.git('switch --quiet --create red');
+  const hash = await tool.push({ note: '' });
+  await tool.api('POST /pulls', { base: 'main', head: 'red', title: 'Red' });
+
+  writeFiles(first.home, { 'both.env': 'A=a\nB=b', 'one.env': 'A=a' });
+  await follow(first, `tool ${tool.url} --previews 1 --preview-env both.env`, gitea.tokenOf('team'));
+  await untilStatus(tool, hash, 'success');
+  expect(await first.request('tool-pr-1', '/')).toBe('a,b');
+
+  await follow(first, 'tool --preview-env one.env');
+  await first.selfman('git deploy tool --pull 1', commandMsMax);
+  expect(await first.request('tool-pr-1', '/')).toBe('a,');
+
+  expect(await follow(first, `tool ${tool.url.replace(/\.git$/, '')}`, gitea.tokenOf('team'))).toContain(
+    '1 preview will be removed',
+  );
+  await eventually(async () => expect(await first.request('tool-pr-1', '/')).toBe(','), commandMsMax);
 });

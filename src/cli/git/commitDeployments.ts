@@ -90,12 +90,18 @@ async function untilBegun(name: string, pull: number | undefined, reader: Patien
     const last = ofPull === undefined ? report.deployments.at(-1) : ofPull.deployment;
     if (!(ofPull ?? report).isRequested && last !== undefined) return last.number;
 
+    const taken = report.pullRequests.filter(({ deployment }) => deployment !== undefined).length;
+    if (ofPull !== undefined && last === undefined && taken >= report.previewsMax!)
+      throw new Exit(
+        3,
+        `All places for previews are taken, so pull request ${pull} waits. To add one: selfman git follow ${name} --previews ${taken + 1}`,
+      );
+
     const waitedMs = performance.now() - beganMs;
     const isStuck = report.problem !== undefined && waitedMs > delayShownMs;
     if (isStuck || waitedMs > requestWaitMsMax) throw waitingError(report);
 
-    if (waitedMs > delayShownMs && !hasWarned)
-      console.log(`Waiting for other deployments${pull === undefined ? '' : ', or for a place among the previews'}.`);
+    if (waitedMs > delayShownMs && !hasWarned) console.log('Waiting for other deployments.');
     hasWarned ||= waitedMs > delayShownMs;
   }
 }

@@ -44,7 +44,9 @@ export async function follow(given: string, url: string | undefined, flags: Foll
   const report = await readSource(name, reader);
   console.log([followText(report), hostText(report), ...obstacleLines(report)].join('\n'));
 
-  // The first release gives the webhook its address.
+  const removed = previewCountOf(known) - previewCountOf(report);
+  if (removed > 0) console.log(`${counted(removed, 'preview')} will be removed, with all data.`);
+
   const isDeploying = report.isRequested || report.deployments.at(-1)?.number !== known?.deployments.at(-1)?.number;
   if (isDeploying && report.hold === undefined) await followDeployment(name, undefined, flags);
   if (known?.url !== report.url)
@@ -123,12 +125,16 @@ export async function showAccess(name: string, flags: PeerFlags): Promise<void> 
 }
 
 export async function unfollow(name: string, flags: PeerFlags): Promise<void> {
-  const { branch, pullRequests } = await readSource(name, new PatientReader(flags));
+  const report = await readSource(name, new PatientReader(flags));
   await sendChange(pathOf(name), flags, { method: 'DELETE' });
 
-  const count = pullRequests.filter(({ deployment }) => deployment !== undefined).length;
+  const count = previewCountOf(report);
   const previews = count === 0 ? '' : ` Its ${counted(count, 'preview')} will be removed, with all data.`;
-  console.log(`${name} no longer follows ${branch}, and stays as it is.${previews}`);
+  console.log(`${name} no longer follows ${report.branch}, and stays as it is.${previews}`);
+}
+
+function previewCountOf(report: SourceReport | undefined): number {
+  return report?.pullRequests.filter(({ deployment }) => deployment !== undefined).length ?? 0;
 }
 
 function keyLines(deployKey: string | undefined): readonly string[] {

@@ -44,6 +44,8 @@ export interface PullTarget extends Target {
   readonly title: string;
   /** It is no longer open, or no longer wanted. The entry stays until its preview is gone. */
   readonly isClosed?: true | undefined;
+  /** The secrets that its deployments have set. */
+  readonly valueNames?: readonly string[] | undefined;
   /** Its comment, and the state that this shows. */
   readonly comment?: { readonly id: number | undefined; readonly news: string } | undefined;
 }

@@ -269,3 +269,18 @@ test('a failed preview keeps its place', () => {
 
   expect(world.source.pulls.map(({ attempts }) => attempts.length)).toEqual([1, 1, 0]);
 });
+
+test('a commit whose build a stop has cancelled is deployed after the start', () => {
+  const world = worldWithTwoReleases();
+  const app = world.apps.get('shop');
+  world.push();
+  world.pass();
+  world.turns.set(world.last.turn, { kind: 'cancelled', problem: 'user a stopped shop' });
+  world.apps.set('shop', { ...app, isStopped: true });
+  world.settle();
+  expect(world.liveCommitOf()).toBe('c1');
+
+  world.apps.set('shop', app);
+  world.settle();
+  expect(world.liveCommitOf()).toBe('c2');
+});

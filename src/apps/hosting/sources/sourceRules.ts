@@ -53,7 +53,13 @@ export function settledSource(source: Source, states: TargetStates): Source {
   const wantsPreviews = Boolean(source.previewsMax) && !source.isEnding && !isRemoved(source, states);
   const pulls = wantsPreviews ? settled.pulls : settled.pulls.map(closed);
 
-  return { ...settled, options, pulls, ...(hasReleases(source, states) && { hasReleased: true }) };
+  // A stop or a removal only postpones the commit whose build it has cancelled.
+  const isCutShort =
+    source.main.attempts.at(-1)?.state === 'building' && settled.main.attempts.at(-1)!.state === 'cancelled';
+  const isPostponed = isCutShort && (states.get(source.main.app)!.app?.isStopped || isRemoved(source, states));
+  const main = isPostponed ? { ...settled.main, isRequested: true as const } : settled.main;
+
+  return { ...settled, main, options, pulls, ...(hasReleases(source, states) && { hasReleased: true }) };
 }
 
 function hasReleases({ main }: Source, states: TargetStates): boolean {

@@ -36,7 +36,7 @@ export const sourceOperations: readonly Operation[] = [
   operation({
     ...forUsers,
     route: 'PUT /sources/:name',
-    action: 'make {name} follow a branch',
+    action: 'set the branch that {name} follows, its login or its previews',
     bodyBytesMax: sourceRequestBytesMax,
     summary:
       'Makes an application follow a branch, or replaces those settings, by JSON of the type `SourceRequest`. JSON: what the repository needs (type `SourceAccess`)',

@@ -15,10 +15,10 @@ import { outcomeIsOpen, type PlanOptions, shortHashOf } from '../../../managemen
 import { type RecordStore, unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
-import type { HostedApps } from '../hosting/index.ts';
+import { type DeployOptions, type HostedApps, needsSecret } from '../hosting/index.ts';
 import { Turn } from '../workflows/index.ts';
 import { DeploymentLog } from './deploymentLog.ts';
-import { buildMsMax } from './limits.ts';
+import { buildMsMax, valueNamesMax } from './limits.ts';
 import { branchRights, type Planned, type ProjectPlanner, problemLineOf } from './projectPlanner.ts';
 import { changeSource } from './sourceRecords.ts';
 
@@ -103,7 +103,8 @@ export class CommitDeployment {
 
     const preview = { lifeMs: isPull(this.#target) ? previewLifeMs : undefined };
     const mayLeaveData = isPull(this.#target) || this.#attemptIn(source)!.consent?.mayLeaveData === true;
-    const request = { ...planned.deployment, preview, mayLeaveData, by: requesterOf(this.#target) };
+    const secrets = await this.#secretsOf(source, planned.deployment.secrets);
+    const request = { ...planned.deployment, secrets, preview, mayLeaveData, by: requesterOf(this.#target) };
     const done = await apps.deployInTurn(app, request, { print: async (piece) => log.print(piece), left }, this.#turn);
     if (done.ok) {
       log.addLine(`v${done.value} is stored, and its rollout begins.`);
@@ -136,6 +137,27 @@ export class CommitDeployment {
     const own = isPull(target) ? previewOptionsOf(options, target.number) : { ...options, dropsVariables };
 
     return planner.plan({ app: target.app, project, options: own, rights: branchRights }, left);
+  }
+
+  /** A preview loses the values that an earlier deployment has set, and that its files no longer have. */
+  async #secretsOf(source: Source, given: DeployOptions['secrets']): Promise<DeployOptions['secrets']> {
+    const { app } = this.#target;
+    const known = source.pulls.find((pull) => pull.app === app);
+    const valueNames = [...new Set([...(known?.valueNames ?? []), ...Object.keys(given?.values ?? {})])].slice(
+      -valueNamesMax,
+    );
+    if (known === undefined || valueNames.length === 0) return given;
+
+    const noted = await changeSource(this.#parts.root.records, this.#name, ({ source: present }) => ({
+      ...present,
+      pulls: present.pulls.map((pull) => (pull.app === app ? { ...pull, valueNames } : pull)),
+    }));
+
+    // A secret that a release needs cannot be removed.
+    const releases = (noted.ok && noted.value?.states.get(app)?.app?.releases) || [];
+    const withdrawn = valueNames.map((name) => [name, releases.some((one) => needsSecret(one, name)) ? '' : undefined]);
+
+    return { values: { ...Object.fromEntries(withdrawn), ...given?.values }, isAdmin: false };
   }
 
   /** After a passing problem the attempt stays `building`, so that the manager repeats it. */

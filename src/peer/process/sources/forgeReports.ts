@@ -30,6 +30,9 @@ export interface ReportParts {
   urlOf(app: string): Promise<string | undefined>;
 }
 
+/** The state of the last comment of a pull request. */
+export const closedNews = 'closed';
+
 /** Gitea answers 500 for a commit that a force push has dropped, and GitHub 422. */
 const unknownCommitStatuses = [404, 422, 500];
 
@@ -113,5 +116,5 @@ function isCommentDue(pull: PullTarget): boolean {
 function newsOf({ isClosed, attempts }: PullTarget): string {
   const last = attempts.at(-1);
 
-  return isClosed ? 'closed' : `${last?.number} ${last?.state}`;
+  return isClosed ? closedNews : `${last?.number} ${last?.state}`;
 }

@@ -59,6 +59,7 @@ export const revisionBytes = 4;
 export const sourceRequestBytesMax = 2 * 1024 * 1024;
 export const pastedFilesMax = 100;
 export const previewValuesLengthMax = 64 * 1024;
+export const valueNamesMax = 1_000;
 export const settingLengthMax = 1_000;
 export const settingListMax = 100;
 /** A preview's name has the application's, `-pr-` and up to six digits. */

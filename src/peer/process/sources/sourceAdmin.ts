@@ -1,9 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import {
+  type Attempt,
   appsMax,
   type Consent,
   holdOf,
   isRemoved,
+  type PullTarget,
   type Source,
   targetsOf,
   withTargets,
@@ -14,6 +16,7 @@ import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
+import { closedNews } from './forgeReports.ts';
 import type { Forges } from './forges.ts';
 import { revisionBytes, webhookSecretBytes } from './limits.ts';
 import { type AccessParts, findApi, type ReachedBranch, reachBranch } from './repositoryAccess.ts';
@@ -78,14 +81,6 @@ export class SourceAdmin {
       return failure(`${name} is a preview, which expires. Choose another name`);
 
     const state = stored && (await readSource(tx, stored));
-    const isOtherRepository = stored !== undefined && (stored.isEnding || stored.url !== following.login.url);
-    if (isOtherRepository && stored.pulls.length > 0)
-      return failure(
-        stored.isEnding
-          ? `the previews of ${name} are being removed. Try again in a minute`
-          : `${name} has pull requests of another URL. Remove their previews first: selfman git unfollow ${name}`,
-      );
-
     const source = this.#sourceOf(name, following, state?.source);
 
     await replaceSource(tx, name, stored, source);
@@ -124,7 +119,7 @@ export class SourceAdmin {
       webhookSecret: hasSecret ? former.webhookSecret : seal.seal(randomBytes(webhookSecretBytes).toString('hex')),
       count: former?.count ?? 0,
       main: { app, branch, head, isRequested, attempts },
-      pulls: former?.pulls ?? [],
+      pulls: (former?.pulls ?? []).map((pull) => (known === undefined ? abandoned(pull) : pull)),
       hasReleased: kept?.hasReleased,
     };
   }
@@ -213,6 +208,16 @@ export class SourceAdmin {
       deployKey: deployKey?.publicKey,
     };
   }
+}
+
+/** Its number may mean another pull request at the new URL, so its preview goes without a report. */
+function abandoned(pull: PullTarget): PullTarget {
+  const attempts = pull.attempts.map((one): Attempt => {
+    const state = isDeploying(one) ? 'cancelled' : one.state;
+    return { ...one, state, reported: state, release: undefined };
+  });
+
+  return { ...pull, attempts, isClosed: true, comment: { id: undefined, news: closedNews } };
 }
 
 function unknownSource(name: string): string {
