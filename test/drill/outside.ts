@@ -49,7 +49,8 @@ export class Outside {
     if (path === '/alerts') {
       const { id, status, peer, text }: Alert = JSON.parse(body);
 
-      this.#history.alerts.push({ atMs, id, status, peer, text });
+      // The result of an update is a single message, which is never resolved.
+      if (!id.startsWith('update-result/')) this.#history.alerts.push({ atMs, id, status, peer, text });
       tell('alert', `${id} ${status}, from ${peer}`);
     }
   }
