@@ -4,6 +4,7 @@ import type { Duplex } from 'node:stream';
 import { splitAddress } from '../base/index.ts';
 import { readLine } from '../security/index.ts';
 import { dialMsMax, keepAliveMs, preambleBytesMax, stepMsMax, tokenBytes, turnBytesMax } from './limits.ts';
+import { countPassedBytes } from './passedBytes.ts';
 import { formatPreamble, type Preamble, parsePreamble } from './protocol/index.ts';
 
 /** The reply to a preamble, from the process that now owns the connection. */
@@ -100,6 +101,7 @@ function pipeInTurns(from: Duplex, to: Duplex): void {
   };
 
   from.pipe(to);
+  from.on('data', countPassedBytes);
   from.on('data', (chunk: Buffer) => {
     turnBytes += chunk.length;
     if (turnBytes < turnBytesMax) return;

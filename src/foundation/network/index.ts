@@ -4,6 +4,7 @@ export { BusySender } from './busy/busySender.ts';
 export { dial, ignoreErrors, joinStreams } from './connection.ts';
 export type { Member } from './members.ts';
 export { isOwnAddress } from './ownAddress.ts';
+export { countPassedBytes } from './passedBytes.ts';
 export { type KeyPreamble, PeerNetwork, type PeerNetworkHost } from './peerNetwork.ts';
 export { RecentLoad } from './recentLoad.ts';
 export { type HandoverMessage, SocketReceiver, SocketSender } from './socketHandover.ts';

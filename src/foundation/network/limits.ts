@@ -82,3 +82,5 @@ export const heapGrowthRoomBytes = 384 * 1024 * 1024;
 export const tightCgroupBytes = 4 * 1024 * 1024 * 1024;
 /** A stream that is passed on lets other sockets go first after this many bytes. */
 export const turnBytesMax = 64 * 1024;
+/** A process collects its young generation after it has passed on this many bytes. */
+export const passedBytesMax = 16 * 1024 * 1024;

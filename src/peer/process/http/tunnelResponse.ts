@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { HttpBindings } from '@hono/node-server';
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
 import type { Context } from 'hono';
+import { countPassedBytes } from '../../../foundation/network/index.ts';
 import { liftBodyTimeLimit } from './bodyTimeout.ts';
 
 /** Passes the body of a request to a socket, and its bytes into the response, for as long as both are open. */
@@ -17,5 +18,8 @@ export function tunnelResponse({ env }: Context, target: Socket): Response {
 
   outgoing.writeHead(200, { 'content-type': 'application/octet-stream', connection: 'close' }).flushHeaders();
   incoming.pipe(target).pipe(outgoing);
+  incoming.on('data', countPassedBytes);
+  target.on('data', countPassedBytes);
+
   return RESPONSE_ALREADY_SENT;
 }
