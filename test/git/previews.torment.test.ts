@@ -75,6 +75,8 @@ test('a pull request gets a preview without the secrets of production, and leave
   await untilStatus(shop, await shop.push({ 'page/text': 'darker' }), 'success');
   expect(await shellOf(first, app, 'cat /page/text /data/note')).toBe('darkerkept');
 
+  await eventually(async () => expect(await first.run('ls a/history')).toContain(app));
+
   const blue = await openPull(shop, 'blue', {
     'compose.pr.yaml': 'services: { web: { x-selfman: { domains: [shop.apps.example.org] } } }',
   });
@@ -97,7 +99,7 @@ test('a pull request gets a preview without the secrets of production, and leave
         first.selfman(words),
       ),
     );
-    expect([...lists, await first.run('find a/stores -maxdepth 2')].join('\n')).not.toContain(app);
+    expect([...lists, await first.run('find a -maxdepth 4')].join('\n')).not.toContain(app);
   }, commandMsMax);
 
   await shop.api(`PATCH /pulls/${blue.number}`, { state: 'closed' });

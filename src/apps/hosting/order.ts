@@ -177,6 +177,8 @@ export interface RunnerOrder {
   /** The names of the folders with a service that has no ready instance, also if it was stopped. */
   readonly failingData?: readonly string[];
   readonly sleepers?: readonly Sleeper[];
+  /** The names of the applications that are previews. */
+  readonly previews?: readonly string[];
 }
 
 /** The actual state that a runner sends to its peer after each change. */
@@ -285,7 +287,9 @@ export function orderFor(
   const recipients = recipientsOf(apps.map(({ app }) => app));
   const failingData = apps.flatMap((one) => failingDataOf(one, hosts));
   const servers = apps.flatMap(({ app }) => serversOf(app));
-  return { assignments, standby, data, servers, failingData, routes, recipients, endpoints, images };
+  const previews = apps.filter(({ app }) => app.expiresMs !== undefined).map(({ app }) => app.name);
+
+  return { assignments, standby, data, servers, failingData, routes, recipients, endpoints, images, previews };
 }
 
 function withHome(routes: readonly Route[], home: string | undefined, self: string): readonly Route[] {

@@ -281,3 +281,5 @@ export const timerRetryMs = 2_000;
 /** A peer renews the record of an operator's command or connection this often. It expires after the second time. */
 export const sessionRenewalMs = 10_000;
 export const sessionKeptMs = 60_000;
+/** The files of a preview go this long after its end, when its last requests are logged. */
+export const previewFilesMs = 5_000;

@@ -41,6 +41,12 @@ export class HistoryFolder {
     return (app === undefined ? this.#peer : this.#historyOf(app)).read(nowMs, range);
   }
 
+  async remove(app: string): Promise<void> {
+    const names = (await readdir(this.#path)).filter((name) => name.startsWith(`${appPrefix}${app}.`));
+
+    for (const name of names) await rm(join(this.#path, name), { force: true });
+  }
+
   #historyOf(app: string): MetricHistory {
     return this.#apps.get(app) ?? new MetricHistory(join(this.#path, appPrefix + app), appMetrics);
   }

@@ -40,6 +40,15 @@ export class Monitor {
       latencies[bucketOf(ms)]!++;
       latencies[latencyBuckets]! += ms;
     };
+
+    const { runner } = init.runtime;
+    if (runner !== undefined) runner.onPreviewGone = (app) => void this.#removeHistoryOf(app);
+  }
+
+  /** Files that stay after a failure expire as usual. */
+  async #removeHistoryOf(app: string): Promise<void> {
+    await this.#writing;
+    await this.history?.remove(app).catch(() => undefined);
   }
 
   /** The address at which programs on this machine reach the Redis port; empty without one. */

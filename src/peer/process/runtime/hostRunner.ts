@@ -38,6 +38,7 @@ import type { RunnerSockets } from '../network/index.ts';
 import type { AppStore } from './appStore.ts';
 import { buildName } from './buildFolders.ts';
 import type { ClientCommand } from './clientCommand.ts';
+import { EndedPreviews, type LocalUse } from './endedPreviews.ts';
 import { InstanceLogs } from './instanceLogs.ts';
 import { withOpenedLogins } from './openedLogins.ts';
 import type { OwnAddresses } from './ownAddresses.ts';
@@ -92,7 +93,10 @@ const unclearedText = 'this peer cannot reach the store: try again';
 export class HostRunner implements Runner {
   readonly #init: HostRunnerInit;
   readonly #archives: ReleaseArchives;
+  readonly #endedPreviews: EndedPreviews;
   readonly logs: InstanceLogs;
+  /** Is called when a preview has ended, and nothing of it runs on this machine any more. */
+  onPreviewGone: (app: string) => void = () => undefined;
   readonly data = new RunnerData();
   readonly sockets: RunnerSockets = new ChildSockets();
   /** Missing if none is needed. */
@@ -125,6 +129,20 @@ export class HostRunner implements Runner {
     this.#init = init;
     this.#archives = new ReleaseArchives(join(init.settings.folder, 'releases'));
     this.logs = new InstanceLogs(join(init.settings.folder, 'run'));
+    this.#endedPreviews = new EndedPreviews({
+      useOf: (app) => this.#useOf(app),
+      removeFilesOf: (app) => {
+        this.logs.removeAllOf(app);
+        this.onPreviewGone(app);
+      },
+    });
+  }
+
+  #useOf(app: string): LocalUse {
+    const { assignments = [], routes = [] } = this.#followed ?? {};
+    if ([...assignments, ...routes].some((one) => one.app === app)) return 'wanted';
+
+    return [...this.report.instances, ...this.#commands].some((one) => one.app === app) ? 'stopping' : 'none';
   }
 
   /** From now on files can be fetched. */
@@ -226,6 +244,7 @@ export class HostRunner implements Runner {
       video: this.#video,
     });
     this.#removeUnused(order);
+    this.#endedPreviews.follow(order.previews ?? []);
     for (const { others } of routes) for (const { peer } of others) this.sockets.network?.demand(peer);
   }
 

@@ -1,7 +1,9 @@
-import { constants, lstatSync, readFileSync } from 'node:fs';
+import { constants, existsSync, lstatSync, readdirSync, readFileSync } from 'node:fs';
 import { type FileHandle, lstat, open, readdir } from 'node:fs/promises';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { appNamePattern } from '../../../apps/hosting/document/index.ts';
+import { remove } from '../../../apps/runner/index.ts';
+import { attempt } from '../../../foundation/base/index.ts';
 import type { LogReport } from '../../../management/httpApi/index.ts';
 import { logPieceBytes } from '../core/limits.ts';
 
@@ -29,10 +31,18 @@ export class InstanceLogs {
   /** Lists the logs of an application. `lines`: the number of last lines that are wanted of each. */
   async list(app: string, lines: number): Promise<readonly LogReport[]> {
     const names = await readdir(this.#folder).catch(() => []);
-    const ids = names.filter((name) => name.startsWith(`${app}.`)).map((name) => name.slice(app.length + 1));
+    const ids = idsOf(app, names);
     // One that is removed meanwhile is left out.
     const reports = await Promise.all(ids.map((id) => this.#report(app, id, lines).catch(() => undefined)));
     return reports.filter((one) => one !== undefined);
+  }
+
+  /** The names are free at once, so an instance that begins afterwards keeps its log. */
+  removeAllOf(app: string): void {
+    const names = attempt(() => readdirSync(this.#folder)) ?? [];
+    const files = idsOf(app, names).map((id) => this.#fileOf(app, id));
+
+    for (const file of files.filter(existsSync)) void remove(dirname(file));
   }
 
   #fileOf(app: string, id: string): string {
@@ -51,6 +61,10 @@ export class InstanceLogs {
       await file.close();
     }
   }
+}
+
+function idsOf(app: string, names: readonly string[]): readonly string[] {
+  return names.filter((name) => name.startsWith(`${app}.`)).map((name) => name.slice(app.length + 1));
 }
 
 /** Where the last lines of a file begin. */
