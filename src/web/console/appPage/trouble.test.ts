@@ -49,6 +49,16 @@ test('a live release that fails goes back to the one before it', () => {
   });
 });
 
+test('a release that fails after a rollback offers no older one', () => {
+  const instances = [{ id: 'web.1', peer: 'a', release: 2, state: 'failing', problem: 'exit code 5' }];
+
+  expect(troubleOf(shop({ to: 2, phase: 'live', rolledBackBy: 'ann' }, { instances }))).toMatchObject({
+    lines: [expect.anything(), expect.stringContaining('under Releases')],
+    rollbackTo: undefined,
+    restoreTo: undefined,
+  });
+});
+
 test('a release is not blamed while another instance of the service works', () => {
   const instances = ['failing', 'ready'].map((state) => ({ service: 'web', release: 2, state }));
 

@@ -60,7 +60,8 @@ function logPartOf({ runs, services }: AppReport, { to, reason }: Rollout): stri
 }
 
 /** One failing instance beside a healthy one says nothing about the release. */
-function brokenRelease({ release, releases, regression, instances, isStopped }: AppReport): Trouble | undefined {
+function brokenRelease(app: AppReport): Trouble | undefined {
+  const { release, releases, regression, instances, isStopped } = app;
   const own = instances.filter((one) => one.release === release);
   const serves = (service: string): boolean =>
     own.some((one) => one.service === service && one.state === 'ready' && !one.failedCheck);
@@ -70,10 +71,16 @@ function brokenRelease({ release, releases, regression, instances, isStopped }: 
   const cause = failing ? `${failing.id} on peer ${failing.peer} fails: ${failing.problem}` : regression?.problem;
   if (cause === undefined || isStopped) return undefined;
 
-  const before = predecessorOf(releases, release)?.number;
+  // After a rollback the predecessor is not what ran last, and its data is far older than the user expects.
+  const isRolledBack = app.rollout?.rolledBackBy !== undefined;
+  const before = isRolledBack ? undefined : predecessorOf(releases, release)?.number;
+  const advice = isRolledBack
+    ? 'It came back by a rollback. Choose another release, or its data, under Releases'
+    : undefined;
+
   return {
     title: `v${release} does not work`,
-    lines: [cause, regression?.migration].flatMap((words) => (words === undefined ? [] : `${words}.`)),
+    lines: [cause, regression?.migration, advice].flatMap((words) => (words === undefined ? [] : `${words}.`)),
     logPart: failing?.id,
     rollbackTo: before,
     restoreTo: before === undefined ? undefined : { release: before },
