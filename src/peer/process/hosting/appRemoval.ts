@@ -175,6 +175,13 @@ export class AppRemoval {
   }
 }
 
+/** Tells somebody who deploys under the name of a removed application what the release takes over. */
+export function removalNotesOf(app: App | undefined): readonly string[] {
+  if (app === undefined || removalOf(app) === undefined) return [];
+
+  return [`${app.name} was removed. This release gets its data, secrets and domains.`];
+}
+
 /** Throws a sentence if it cannot come back. DOMAIN-3: it takes no address from another application. */
 function restored(name: string, state: AppState, all: readonly App[]): App {
   if (state.app === undefined)

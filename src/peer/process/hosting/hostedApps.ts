@@ -41,7 +41,7 @@ import { AppStore, type Client, printLine } from '../runtime/index.ts';
 import { Turn, type Waiter, whenFree } from '../workflows/index.ts';
 import { AppAdmin, type CommandRequest, type Deployment, type SecretChanges, updatedMeanwhile } from './appAdmin.ts';
 import { AppLifecycle } from './appLifecycle.ts';
-import { AppRemoval } from './appRemoval.ts';
+import { AppRemoval, removalNotesOf } from './appRemoval.ts';
 import { appReports } from './appReports.ts';
 import { AppSessions } from './appSessions.ts';
 import { setupOf, withFormerDomains } from './appSetup.ts';
@@ -369,9 +369,7 @@ export class HostedApps {
 
   #secretNotes(app: App, unused: readonly string[]): readonly string[] {
     const newer = this.admin.newerSecretsOf(app);
-    const notes: string[] = [];
-    if (removalOf(app) !== undefined)
-      notes.push(`${app.name} was removed. This release gets its data, secrets and domains.`);
+    const notes = [...removalNotesOf(app)];
     if (newer.length > 0) notes.push(`Secrets that have changed since v${app.live}: ${newer.join(', ')}.`);
     if (unused.length > 0) notes.push(unusedText(unused));
 

@@ -9,6 +9,7 @@ export {
   type SecretChanges,
 } from './appAdmin.ts';
 export { existing } from './appLifecycle.ts';
+export { removalNotesOf } from './appRemoval.ts';
 export { openSessionOf } from './appSessions.ts';
 export { type DeployOptions, type Draft, HostedApps } from './hostedApps.ts';
 export { type DeployRights, refusalOfPlan } from './planRefusal.ts';

@@ -2,7 +2,7 @@ import { composeFileNames } from '../../../apps/hosting/document/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { FilesRequest, PlanReport, SourceRequest } from '../../../management/httpApi/index.ts';
 import { unreachable } from '../core/recordStore.ts';
-import type { DeployRights, HostedApps } from '../hosting/index.ts';
+import { type DeployRights, type HostedApps, removalNotesOf } from '../hosting/index.ts';
 import { type AppStore, type Client, printLine } from '../runtime/index.ts';
 import { clientPlansMax, sourceRequestBytesMax } from './limits.ts';
 import { branchRights, type Planned } from './projectPlanner.ts';
@@ -45,10 +45,13 @@ export class ClientPlans {
 
     const { plan, secrets } = planned.deployment;
     const checked = await this.#init.apps.admin.check(app, plan, Object.keys(secrets?.values ?? {}));
+    if (!checked.ok) return { isValid: false, text: `It cannot be deployed: ${checked.error}.`, commit, deployKey };
 
-    return checked.ok
-      ? { isValid: true, text: planned.text, commit, deployKey }
-      : { isValid: false, text: `It cannot be deployed: ${checked.error}.`, commit, deployKey };
+    const all = await this.#init.store.apps();
+    if (all === undefined) return { isValid: false, text: `There is no plan: ${unreachable}.`, commit, deployKey };
+
+    const notes = removalNotesOf(all.find(({ name }) => name === app));
+    return { isValid: true, text: [...notes, planned.text].join('\n\n'), commit, deployKey };
   }
 
   /** Deploys pasted files. Returns the number of the release. */
