@@ -16,7 +16,7 @@ import {
 /** The records of the application of a target. */
 export interface TargetState {
   readonly app: App | undefined;
-  /** Of its last attempt. */
+  /** The state of the pending change of its last attempt. */
   readonly turn: TurnState;
   /** The data of a former preview of its name is being deleted. */
   readonly isEnding: boolean;

@@ -54,6 +54,6 @@ export const webhookBytesMax = 32 * 1024 * 1024;
 export const webhookMsMax = 30_000;
 /** The webhooks that an ingress reads at once. */
 export const webhooksMax = 64;
-/** The peer is asked for their secrets at most this often, and has the second time to answer. */
+/** The shortest time between two lookups of their secrets, and the time limit of one. */
 export const webhookSecretsKeptMs = 1_000;
 export const webhookLookupMsMax = 5_000;

@@ -48,7 +48,7 @@ export interface ProjectPlannerInit {
   readonly run: RunPlanner;
 }
 
-/** SOURCE-7: a followed branch has the rights of a token for its application, whoever has set it up. */
+/** SOURCE-7: a followed branch has the rights of a token for its application, even if an administrator follows it. */
 export const branchRights: DeployRights = { isAdmin: false, isToken: true };
 
 /** Turns a commit or pasted files into the request that `selfman deploy` would send. */
