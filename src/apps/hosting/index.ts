@@ -165,7 +165,7 @@ export {
 } from './dns/addressRules.ts';
 export { type AddressType, configuredAddresses, typeOf } from './dns/peerAddresses.ts';
 export { type Address, addressesIn, isBelow, rootPath, textOfAddress } from './domains/address.ts';
-export { addressesWith } from './domains/appUrls.ts';
+export { type DomainUrl, domainUrlsOf, mainUrlsOf, urlsOf } from './domains/appUrls.ts';
 export { addressProblem, isOnlyReceiverOf, withRestoredClaims, withTransfer } from './domains/claims.ts';
 export { droppedAddresses, droppedByDeployment, exposureWarnings } from './domains/exposure.ts';
 export { conflictsIn, namedBy, type Owner, ownerAt, ownersOf, recipientsOf, servedBy } from './domains/owners.ts';

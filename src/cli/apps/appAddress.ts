@@ -1,4 +1,4 @@
-import { addressesWith } from '../../apps/hosting/index.ts';
+import { mainUrlsOf } from '../../apps/hosting/index.ts';
 import type { AppReport, CertificateReport } from '../../management/httpApi/index.ts';
 import { fetchJson, type PeerFlags, presentPeers } from '../connection/httpClient.ts';
 
@@ -12,5 +12,5 @@ export async function addressesOf(app: AppReport, flags: PeerFlags, localPath = 
   const certificates = hasDomains
     ? await fetchJson<readonly CertificateReport[]>('/certificates', flags).catch(() => [])
     : [];
-  return addressesWith(app, certificates, flags.http === undefined && presentPeers(flags.data).length > 0, localPath);
+  return mainUrlsOf(app, certificates, flags.http === undefined && presentPeers(flags.data).length > 0, localPath);
 }

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { addressesWith } from '../../apps/hosting/index.ts';
+import { mainUrlsOf } from '../../apps/hosting/index.ts';
 import type { AppReport } from '../../management/httpApi/index.ts';
 import { sinceMsOf } from './appLogs.ts';
 import { isolationWarning, liveText } from './rollout.ts';
@@ -7,7 +7,7 @@ import { isolationWarning, liveText } from './rollout.ts';
 test('an application has no address while no ingress is open', () => {
   const services = [{ path: '/', domains: ['shop.example.org'] }];
   const app = { release: 1, releases: [], services, ingresses: [{ address: '' }] } as unknown as AppReport;
-  expect(liveText(app, addressesWith(app, [], true))).toMatch(/^v1 is live\nNo peer has an open ingress/);
+  expect(liveText(app, mainUrlsOf(app, [], true))).toMatch(/^v1 is live\nNo peer has an open ingress/);
 });
 
 test('--since takes a duration or a time in UTC', () => {

@@ -1,4 +1,4 @@
-import { addressesWith } from '../../../apps/hosting/index.ts';
+import { mainUrlsOf } from '../../../apps/hosting/index.ts';
 import { formatAddress, type Result, splitAddress } from '../../../foundation/base/index.ts';
 import type { Log } from '../../../foundation/world/index.ts';
 import { type AppReport, type SourceReport, webhookPathPrefix } from '../../../management/httpApi/index.ts';
@@ -67,7 +67,7 @@ export class Sources {
     const app = all.ok ? all.value.find((one) => one.name === name) : undefined;
     if (app === undefined || !hasDomain(app)) return undefined;
 
-    return addressesWith(app, (await apps.certificates.list(true)) ?? [], false)[0];
+    return mainUrlsOf(app, (await apps.certificates.list(true)) ?? [], false)[0];
   }
 
   /** Without a domain, the address of any server will do. */

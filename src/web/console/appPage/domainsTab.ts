@@ -1,6 +1,6 @@
 import type { ComponentChildren, JSX } from 'preact';
+import { type DomainUrl, domainUrlsOf } from '../../../apps/hosting/index.ts';
 import type { AppReport, Changed, LoginReport } from '../../../management/httpApi/index.ts';
-import { type Address, addressesOf } from '../apps/addresses.ts';
 import { action, askUntilDone } from '../parts/actions.ts';
 import { changeJson, mayDeploy } from '../parts/changeRequests.ts';
 import { moment } from '../parts/format.ts';
@@ -12,7 +12,7 @@ const titles = ['Address', 'Service', 'Certificate', 'Action'];
 
 /** The domains of the live release. */
 export function DomainsTab({ app, certificates, login }: TabProps): JSX.Element {
-  const rowOf = (address: Address): readonly ComponentChildren[] => [
+  const rowOf = (address: DomainUrl): readonly ComponentChildren[] => [
     prose(
       outerLink(address.url),
       address.otherOwner && note(toned('warn', `${address.otherOwner} gets its requests.`)),
@@ -25,12 +25,12 @@ export function DomainsTab({ app, certificates, login }: TabProps): JSX.Element 
   return card(
     'Domains',
     mayDeploy(login) && button('Add a domain', () => addDomain(app, login)),
-    table('Domains', titles, addressesOf(app, certificates), rowOf, 'It has no domain yet.'),
+    table('Domains', titles, domainUrlsOf(app, certificates), rowOf, 'It has no domain yet.'),
     note('The DNS record of a domain must lead to your servers. Each change makes a release.'),
   );
 }
 
-function certificateOf({ certificate }: Address): ComponentChildren {
+function certificateOf({ certificate }: DomainUrl): ComponentChildren {
   if (certificate === undefined) return 'none';
   if (certificate.problem !== undefined) return toned('bad', certificate.problem);
 

@@ -1,4 +1,5 @@
 import { type ComponentChildren, h, type JSX } from 'preact';
+import { urlsOf } from '../../../apps/hosting/index.ts';
 import {
   type AppReport,
   type CertificateReport,
@@ -12,7 +13,6 @@ import {
 import { moment } from '../parts/format.ts';
 import { code, link, outerLink } from '../parts/layout.ts';
 import { linkTo } from '../parts/route.ts';
-import { urlsOf } from './addresses.ts';
 
 export function appLink(app: string, tab?: string): string {
   return linkTo('apps', { app, tab });
