@@ -10,7 +10,7 @@ import { Command, InvalidArgumentError } from 'commander';
 const subjects: Readonly<Record<string, readonly string[]>> = {
   hosting: [
     'apps/hosting',
-    ...['data', 'hosting', 'longOperations', 'previews', 'workflows'].map((name) => `peer/process/${name}`),
+    ...['data', 'hosting', 'longOperations', 'previews', 'secrets', 'workflows'].map((name) => `peer/process/${name}`),
   ],
   backups: [
     'management/backup',

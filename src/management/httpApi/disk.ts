@@ -1,4 +1,4 @@
-import type { DataReport } from './appData.ts';
+import type { DataReport } from './apps/appData.ts';
 
 /** The kinds of files in the folder of a peer. `docs/reference/disk.md` has the bound of each. */
 export const storedKinds = [

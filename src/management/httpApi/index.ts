@@ -14,7 +14,7 @@ export {
   replacedRestoreText,
   restoreIn,
   type StoreReport,
-} from './appData.ts';
+} from './apps/appData.ts';
 export type {
   AppReport,
   AppSetup,
@@ -31,7 +31,7 @@ export type {
   RemovedAppReport,
   TunnelReport,
   VariableReport,
-} from './apps.ts';
+} from './apps/apps.ts';
 export {
   deafAddressesOf,
   isRollingOut,
@@ -40,7 +40,46 @@ export {
   stoppedText,
   terminalSilenceMsMax,
   terminalTypePattern,
-} from './apps.ts';
+} from './apps/apps.ts';
+export {
+  type CallableInstanceReport,
+  type CallableNamesReport,
+  type CallableReport,
+  type CallableTypeReport,
+  localApp,
+} from './apps/callables.ts';
+export type { AppNodesReport, NodeReport, NodesReport } from './apps/components.ts';
+export type { PartReport, PointCause, PointReport, RestorePlanReport, UncoveredReport } from './apps/points.ts';
+export {
+  type CommitDeployment,
+  commitTextLengthMax,
+  commitTextOf,
+  type FilesRequest,
+  isDeploying,
+  lastRealOf,
+  type PlanOptions,
+  type PlanReport,
+  type PullRequestReport,
+  type SourceAccess,
+  type SourceReport,
+  type SourceRequest,
+  shortHashOf,
+  textOfDeployment,
+  webhookPathPrefix,
+} from './apps/sources.ts';
+export {
+  type Announcement,
+  type AppUpdatesReport,
+  type ImageChange,
+  type ImageVersion,
+  noImagesText,
+  type RehearsalReport,
+  sameImageText,
+  textOfChanges,
+  type UpdateReport,
+  unknownResult,
+  versionsOf,
+} from './apps/updates.ts';
 export {
   type BackupPartReport,
   hasFinishedRound,
@@ -50,15 +89,7 @@ export {
   type RecoveryPhase,
   type RepositoryReport,
 } from './backups.ts';
-export {
-  type CallableInstanceReport,
-  type CallableNamesReport,
-  type CallableReport,
-  type CallableTypeReport,
-  localApp,
-} from './callables.ts';
 export { allCells, unavailableCells } from './cells.ts';
-export type { AppNodesReport, NodeReport, NodesReport } from './components.ts';
 export {
   type CommandReply,
   type CutString,
@@ -125,27 +156,9 @@ export {
   type WorkflowKind,
 } from './operations.ts';
 export type { CellGroup, Finding, OverviewApp, OverviewPeer, OverviewReport, Severity } from './overview.ts';
-export type { PartReport, PointCause, PointReport, RestorePlanReport, UncoveredReport } from './points.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
 export { problemsIn, type SelfTestKind, type SelfTestProblem, type SelfTestResult, selfTestKinds } from './selfTest.ts';
 export { size } from './size.ts';
-export {
-  type CommitDeployment,
-  commitTextLengthMax,
-  commitTextOf,
-  type FilesRequest,
-  isDeploying,
-  lastRealOf,
-  type PlanOptions,
-  type PlanReport,
-  type PullRequestReport,
-  type SourceAccess,
-  type SourceReport,
-  type SourceRequest,
-  shortHashOf,
-  textOfDeployment,
-  webhookPathPrefix,
-} from './sources.ts';
 export type {
   BackupReport,
   CellReport,
@@ -170,19 +183,6 @@ export {
   uploadPartBytes,
 } from './streams.ts';
 export { otherSystemStatus, systemHeader } from './systemHeader.ts';
-export {
-  type Announcement,
-  type AppUpdatesReport,
-  type ImageChange,
-  type ImageVersion,
-  noImagesText,
-  type RehearsalReport,
-  sameImageText,
-  textOfChanges,
-  type UpdateReport,
-  unknownResult,
-  versionsOf,
-} from './updates.ts';
 export {
   isUnderWay,
   packageBytesMax,

@@ -50,6 +50,14 @@ import { unreachable } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import type { AppStore, Update } from '../runtime/index.ts';
 import {
+  differingSecrets,
+  listedSecrets,
+  needsSecret,
+  secretsAsIn,
+  secretsForCopy,
+  withSecretsAsVariables,
+} from '../secrets/index.ts';
+import {
   type AppState,
   claimAgainst,
   pastReturnText,
@@ -61,8 +69,6 @@ import {
 import { existing, unknownApp } from './appLifecycle.ts';
 import { unnamedLosses, wouldUndoDomains } from './appSetup.ts';
 import { withNextRelease } from './releaseBasis.ts';
-import { differingSecrets, listedSecrets, needsSecret, secretsAsIn, secretsForCopy } from './releaseSecrets.ts';
-import { withSecretsAsVariables } from './releaseVariables.ts';
 
 /** A command of an operator. */
 export interface CommandRequest {

@@ -12,7 +12,7 @@ import {
 } from '../../../apps/hosting/index.ts';
 import type { AppSetup, Remembered } from '../../../management/httpApi/index.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
-import { localVariablesOf, variableReportsOf } from './releaseVariables.ts';
+import { localVariablesOf, variableReportsOf } from '../secrets/index.ts';
 
 /** `baseDomain`: that of the policy. */
 export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSeal): AppSetup {

@@ -38,6 +38,7 @@ import { PreviewRemoval, type PreviewRequest, Previews } from '../previews/index
 import type { MaintenanceTerm } from '../records/index.ts';
 import type { AppRuntime, HostRunner } from '../runtime/index.ts';
 import { AppStore, type Client, printLine } from '../runtime/index.ts';
+import { GeneratedSecrets } from '../secrets/index.ts';
 import { Turn, type Waiter, whenFree } from '../workflows/index.ts';
 import { AppAdmin, type CommandRequest, type Deployment, type SecretChanges, updatedMeanwhile } from './appAdmin.ts';
 import { AppLifecycle } from './appLifecycle.ts';
@@ -46,7 +47,6 @@ import { appReports } from './appReports.ts';
 import { AppSessions } from './appSessions.ts';
 import { setupOf, withFormerDomains } from './appSetup.ts';
 import { DomainAdmin } from './domainAdmin.ts';
-import { GeneratedSecrets } from './generatedSecrets.ts';
 import { withImages } from './imagePinning.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
 import { type Completion, completePlan, withKeptPriority } from './planCompletion.ts';

@@ -21,9 +21,9 @@ import { failure, type Result, success } from '../../../foundation/base/index.ts
 import { size } from '../../../management/autopilot/index.ts';
 import { unreachable } from '../core/recordStore.ts';
 import { printLine } from '../runtime/index.ts';
+import { openSecrets } from '../secrets/index.ts';
 import { architecturesInOrder, knownImageOf, mayHavePrivateImages } from './imageChoice.ts';
 import type { Completion } from './planCompletion.ts';
-import { openSecrets } from './releaseSecrets.ts';
 
 export interface Pinning extends Completion {
   readonly peers: ImageJob['peers'];

@@ -14,7 +14,6 @@ export { openSessionOf } from './appSessions.ts';
 export { type DeployOptions, type Draft, HostedApps } from './hostedApps.ts';
 export { type DeployRights, refusalOfPlan } from './planRefusal.ts';
 export { withNextRelease } from './releaseBasis.ts';
-export { needsSecret } from './releaseSecrets.ts';
 export { parseSecrets } from './secretsInput.ts';
 export { tryServer } from './serverTrial.ts';
 export type { Tunnel } from './serviceTunnels.ts';

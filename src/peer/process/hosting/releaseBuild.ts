@@ -5,8 +5,8 @@ import { releaseBytesMax } from '../../../apps/hosting/index.ts';
 import { buildCommand, makePassage, makePrivate, pack, remove, unpack } from '../../../apps/runner/index.ts';
 import type { AppRuntime, Client } from '../runtime/index.ts';
 import { buildName } from '../runtime/index.ts';
+import { openSecrets } from '../secrets/index.ts';
 import type { Deployment } from './appAdmin.ts';
-import { openSecrets } from './releaseSecrets.ts';
 
 /** A deployment whose files are built first. */
 export interface Build extends Deployment {

@@ -3,6 +3,7 @@ import { streamNamePattern } from '../../../apps/hosting/index.ts';
 import { attempt, levelFor } from '../../../foundation/base/index.ts';
 import { locationOf, stateIdPattern } from '../../../management/backup/index.ts';
 import { shareScopes } from '../../../management/httpApi/index.ts';
+import { workflowLines } from '../appRoutes/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import { publishBytesMax } from '../core/limits.ts';
 import {
@@ -18,7 +19,6 @@ import {
 } from '../http/index.ts';
 import { recoveryBytesMax } from '../repository/index.ts';
 import { parseRestoreRequest } from '../storeRestore/index.ts';
-import { workflowLines } from './longOperationRoutes.ts';
 import { sitesSchema, srtAddressSchema } from './streamInput.ts';
 import { isLoopbackPort } from './streamOperations.ts';
 

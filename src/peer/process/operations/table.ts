@@ -1,28 +1,30 @@
+import {
+  appDataOperations,
+  appOperations,
+  callableOperations,
+  dataOperations,
+  domainOperations,
+  folderOperations,
+  instanceOperations,
+  longOperationRoutes,
+  pointOperations,
+  sourceOperations,
+  updateOperations,
+} from '../appRoutes/index.ts';
 import type { Operation } from '../http/index.ts';
-import { appDataOperations } from './appDataOperations.ts';
-import { appOperations } from './appOperations.ts';
 import { backupOperations } from './backupOperations.ts';
-import { callableOperations } from './callableOperations.ts';
 import { cellOperations } from './cellOperations.ts';
 import { certificateOperations } from './certificateOperations.ts';
 import { consoleOperations } from './consoleOperations.ts';
-import { dataOperations } from './dataOperations.ts';
-import { domainOperations } from './domainOperations.ts';
-import { folderOperations } from './folderOperations.ts';
 import { healthOperations } from './healthOperations.ts';
-import { instanceOperations } from './instanceOperations.ts';
-import { longOperationRoutes } from './longOperationRoutes.ts';
 import { loopOperations } from './loopOperations.ts';
 import { machineOperations } from './machineOperations.ts';
 import { maintenanceOperations } from './maintenanceOperations.ts';
 import { peerOperations } from './peerOperations.ts';
-import { pointOperations } from './pointOperations.ts';
 import { policyOperations } from './policyOperations.ts';
 import { securityOperations } from './securityOperations.ts';
-import { sourceOperations } from './sourceOperations.ts';
 import { streamOperations } from './streamOperations.ts';
 import { tokenOperations } from './tokenOperations.ts';
-import { updateOperations } from './updateOperations.ts';
 
 /** All admin operations, by their headings in docs/reference/http.md. */
 export const operationGroups: Readonly<Record<string, readonly Operation[]>> = {

@@ -15,7 +15,8 @@ import { outcomeIsOpen, type PlanOptions, shortHashOf } from '../../../managemen
 import { type RecordStore, unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
-import { type DeployOptions, type HostedApps, needsSecret } from '../hosting/index.ts';
+import type { DeployOptions, HostedApps } from '../hosting/index.ts';
+import { needsSecret } from '../secrets/index.ts';
 import { Turn } from '../workflows/index.ts';
 import { DeploymentLog } from './deploymentLog.ts';
 import { buildMsMax, valueNamesMax } from './limits.ts';

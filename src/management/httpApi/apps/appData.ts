@@ -1,4 +1,4 @@
-import { failure, type Result, success } from '../../foundation/base/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 
 /** A database or a kept folder, as `/app-data` and `/apps` show it. */
 export interface DataReport {

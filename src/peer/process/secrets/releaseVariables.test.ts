@@ -4,9 +4,9 @@ import { readCompose, valuesSchema } from '../../../apps/hosting/document/index.
 import { expand } from '../../../apps/hosting/index.ts';
 import { success } from '../../../foundation/base/index.ts';
 import { SecretSeal } from '../core/secretSeal.ts';
+import { AppAdmin } from '../hosting/appAdmin.ts';
+import { setupOf } from '../hosting/appSetup.ts';
 import { AppStore } from '../runtime/appStore.ts';
-import { AppAdmin } from './appAdmin.ts';
-import { setupOf } from './appSetup.ts';
 
 const seal = new SecretSeal(undefined);
 let records: Awaited<ReturnType<typeof openedRecords>>;

@@ -1,7 +1,7 @@
+import { type Condition, findingOf } from '../health.ts';
+import type { Finding } from '../overview.ts';
+import type { StreamReport } from '../streams.ts';
 import type { DataReport } from './appData.ts';
-import { type Condition, findingOf } from './health.ts';
-import type { Finding } from './overview.ts';
-import type { StreamReport } from './streams.ts';
 
 /** An application, as `/apps` shows it. */
 export interface AppReport {

@@ -1,0 +1,12 @@
+/** The secrets and variables of applications and of their releases. */
+
+export { GeneratedSecrets } from './generatedSecrets.ts';
+export {
+  differingSecrets,
+  listedSecrets,
+  needsSecret,
+  openSecrets,
+  secretsAsIn,
+  secretsForCopy,
+} from './releaseSecrets.ts';
+export { localVariablesOf, variableReportsOf, withSecretsAsVariables } from './releaseVariables.ts';
