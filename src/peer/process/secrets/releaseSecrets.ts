@@ -6,10 +6,11 @@ import {
   expand,
   generatedSecretsOf,
   isPassable,
+  type Job,
   type ReleaseContent,
   releaseValuePrefix,
 } from '../../../apps/hosting/index.ts';
-import { authSecretsOf } from '../../../apps/hosting/service/index.ts';
+import { authSecretsOf, type StoredService } from '../../../apps/hosting/service/index.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 
 type Secrets = App['secrets'];
@@ -35,16 +36,29 @@ function neededSecrets(release: ReleaseContent | undefined): readonly string[] {
   return release === undefined || release.hasAllSecrets ? [] : listedSecrets(release);
 }
 
-/** Whether a release lists a secret, or has a variable or a command that cannot do without it. */
+/** Whether a release lists a secret, or has a variable, a command or a file that cannot do without it. */
 export function needsSecret(release: ReleaseContent | undefined, secret: string): boolean {
   if (release === undefined) return false;
 
   const parts = [...release.services, ...release.jobs].filter(({ references }) => references?.includes(secret));
-  const templates = parts.flatMap(({ environment, command }) => [...Object.values(environment), command]);
+  const passwords = parts.length === 0 ? [] : release.services.flatMap(({ login }) => login?.password ?? []);
+  const templates = [...parts.flatMap(templatesOf), ...passwords];
   const needsValue = (template: string): boolean =>
     !expand(template, (name) => (name === secret ? undefined : name)).ok;
 
   return neededSecrets(release).includes(secret) || (isPassable(secret, release) && templates.some(needsValue));
+}
+
+/** Returns the texts that the runner expands when it starts a part. */
+function templatesOf(part: StoredService | Job): readonly string[] {
+  const own = [...Object.values(part.environment), part.command];
+  const container = 'container' in part ? part.container : undefined;
+  if (container === undefined) return own;
+
+  const { entrypoint = [], command = [], check, mounts } = container;
+  const files = mounts.flatMap((mount) => (mount.kind === 'text' ? mount.text : []));
+
+  return [...own, ...entrypoint, ...command, ...(check?.test ?? []), ...files];
 }
 
 /** Returns the names that have different values, or only one. Equal values need not be sealed alike. */
@@ -63,8 +77,7 @@ export function differingSecrets(a: Secrets, b: Secrets, seal: SecretSeal): read
 
 /** Returns the secrets for a copy of a release. After a rollback it may need one that was removed meanwhile. */
 export function secretsForCopy(release: ReleaseContent, newest: Secrets): Secrets {
-  const needed = neededSecrets(release);
-  const own = Object.entries(release.secrets).filter(([name]) => needed.includes(name));
+  const own = Object.entries(release.secrets).filter(([name]) => needsSecret(release, name));
 
   return { ...Object.fromEntries(own), ...newest, ...secretsOf(release, 'release') };
 }
