@@ -83,7 +83,7 @@ export class Command extends Instance<CommandTask> {
     if (code === 0 && terminal !== undefined && (this.isStopping || this.#isEvicted))
       return { code: 1, problem: 'it was stopped' };
 
-    return { code, problem: code === 0 ? '' : this.#errorTail.explain(text, this.task.secrets) };
+    return { code, problem: code === 0 ? '' : this.#errorTail.explain(text, workload.secretValues) };
   }
 
   #end(code: number, problem: string): number {

@@ -406,7 +406,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
     };
 
     const failure = await Promise.race([
-      group.ended.then(({ text }) => this.#errorTail.explain(text, this.task.secrets)),
+      group.ended.then(({ text }) => this.#errorTail.explain(text, workload.secretValues)),
       workload
         .runChecks({ app, path, protocol, rules, group, host, startMsMax, hungMsMax }, onResult)
         .catch((error: Error) => error.message),

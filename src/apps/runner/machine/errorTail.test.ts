@@ -50,7 +50,7 @@ test('the reason has no secret, and no password of a URL', () => {
   const tail = new ErrorTail();
   tail.append(Buffer.from('Error: sk_live_12345 is refused at postgres://shop:word@127.0.0.1:5432/shop\n'));
 
-  expect(tail.explain('exit code 1', { KEY: 'first line\nsk_live_12345', PORT: '5432' })).toBe(
+  expect(tail.explain('exit code 1', ['first line\nsk_live_12345', '5432'])).toBe(
     'exit code 1, Error: *** is refused at postgres://shop:***@127.0.0.1:5432/shop',
   );
 });

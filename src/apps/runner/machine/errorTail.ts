@@ -38,7 +38,7 @@ export class ErrorTail {
    * Appends the reason to `ending`: the panic before a stack of Go, the last line with an error, or else the last line.
    * It hides `secrets`, because the role `read` and the receivers of alerts see the result.
    */
-  explain(ending: string, secrets: Readonly<Record<string, string>> = {}): string {
+  explain(ending: string, secrets: readonly string[] = []): string {
     const lines = this.#text.split('\n').map((line) => line.trim());
     const panic = goFrame.test(this.#text) ? this.#panic : undefined;
     this.#text = '';
@@ -49,7 +49,7 @@ export class ErrorTail {
     if (reason === undefined) return ending;
 
     const hint = this.#advice.find(([pattern]) => pattern.test(reason))?.[1];
-    const shown = withoutSecrets(reason, Object.values(secrets));
+    const shown = withoutSecrets(reason, secrets);
     return `${ending}, ${shown.slice(0, errorLengthMax)}${hint === undefined ? '' : `. ${hint}`}`;
   }
 }

@@ -36,6 +36,13 @@ export function runtimeVariables(memoryBytes: number): Record<string, string> {
   };
 }
 
+/** Returns the values that no report may show: the secrets of a task, and the passwords of its services. */
+export function secretValuesOf(task: WorkloadTask, services: Surroundings['services']): readonly string[] {
+  const urls = [...addressesOf(task, services).values()].filter((url) => URL.canParse(url));
+
+  return [...Object.values(task.secrets), ...urls.map((url) => new URL(url).password)];
+}
+
 /** Returns the variables that tell a task what it is. */
 export function identityVariables({ app, id }: Task, release: number): Record<string, string> {
   return { APP_NAME: app, APP_INSTANCE: id, APP_RELEASE: String(release) };

@@ -8,6 +8,7 @@ export {
   environmentOf,
   identityVariables,
   runtimeVariables,
+  secretValuesOf,
   systemVariables,
   type Variables,
   variablesOf,

@@ -22,6 +22,8 @@ export type WorkloadEntry = Pick<WorkloadStart, 'print' | 'input' | 'terminal'> 
 export interface Workload {
   /** The folder of its release. */
   readonly release: string;
+  /** The values that no report may show. */
+  readonly secretValues: readonly string[];
   /** The ports of a container that others can reach. */
   readonly ports?: readonly number[];
   readonly udpPorts?: readonly number[];

@@ -28,6 +28,7 @@ import type {
   WorkloadInit,
   WorkloadStart,
 } from '../../workload/index.ts';
+import { secretValuesOf } from '../../workload/index.ts';
 import { Bundle, stagedRoot } from './bundle.ts';
 import { runContainerChecks } from './containerChecks.ts';
 import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './containerProcess.ts';
@@ -104,6 +105,10 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
 
   get release(): string {
     return this.init.release;
+  }
+
+  get secretValues(): readonly string[] {
+    return secretValuesOf(this.task, this.init.services);
   }
 
   get ports(): readonly number[] {
@@ -252,7 +257,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     await group.kill();
 
     if (code === 0) return undefined;
-    return signal.aborted ? 'it took too long' : tail.explain(text);
+    return signal.aborted ? 'it took too long' : tail.explain(text, this.secretValues);
   }
 
   async tryRestored(files: string, probe: readonly string[], signal: AbortSignal): Promise<void> {
@@ -283,8 +288,11 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
 
     await this.#loadDumps({ group }, () => undefined);
     while ((await this.execute(probe, { signal })) !== undefined) {
-      if (group.hasEnded)
-        throw new Error(`the restored database does not start: ${tail.explain((await group.ended).text)}`);
+      if (group.hasEnded) {
+        const { text } = await group.ended;
+        throw new Error(`the restored database does not start: ${tail.explain(text, this.secretValues)}`);
+      }
+
       await pause(trialProbeMs);
     }
   }

@@ -17,6 +17,7 @@ import {
   environmentOf,
   type OnCheck,
   runHealthChecks,
+  secretValuesOf,
   type Workload,
   type WorkloadEntry,
   type WorkloadInit,
@@ -67,6 +68,10 @@ class ProcessWorkload implements Workload {
 
   get release(): string {
     return this.#init.release;
+  }
+
+  get secretValues(): readonly string[] {
+    return secretValuesOf(this.#task, this.#init.services);
   }
 
   get fault(): string | undefined {
