@@ -7,24 +7,38 @@ import type { Attempt } from './source.ts';
 
 /** The pending change of an attempt. `lost`: it has neither a peer nor a cancellation. */
 export type TurnState =
-  { readonly kind: 'running' | 'lost' } | { readonly kind: 'cancelled'; readonly problem: string };
+  | { readonly kind: 'running' | 'lost' }
+  | { readonly kind: 'cancelled'; readonly problem: string; readonly isPostponed?: true | undefined };
 
 /** Returns the attempt in its present state. An interrupted one stays `building` until its next try. */
 export function settledAttempt(attempt: Attempt, app: App | undefined, turn: TurnState): Attempt {
   if (attempt.release !== undefined) return afterRelease({ ...attempt, release: attempt.release }, app);
+  if (attempt.isPostponed && isOverruled(attempt, app)) return { ...attempt, isPostponed: undefined };
   if (attempt.state !== 'building' || turn.kind === 'running') return attempt;
-  if (turn.kind === 'cancelled') return ended(attempt, 'cancelled', turn.problem);
+
+  if (turn.kind === 'cancelled') {
+    const isPostponed = isOverruled(attempt, app) ? undefined : turn.isPostponed;
+    return { ...ended(attempt, 'cancelled', turn.problem), isPostponed };
+  }
 
   // Its peer may have ended between the release and the note of it.
-  const deployed = app?.releases.filter(({ number, cause }) => number > attempt.afterRelease && cause === 'deployment');
-  const own = deployed?.find(({ commit }) => commit?.hash === attempt.commit.hash);
+  const own = deployedSince(attempt, app).find(({ commit }) => commit?.hash === attempt.commit.hash);
   if (own !== undefined) return afterRelease({ ...attempt, release: own.number }, app);
 
-  // SOURCE-2: an operator has chosen a release since the commit was seen, and a further try would undo that.
-  const isRolledBack = app?.rollout?.rolledBackBy !== undefined && app.rollout.beganMs !== attempt.afterRolloutMs;
-  if (isRolledBack || deployed?.length) return ended(attempt, 'cancelled', replacementIn(app!));
+  if (isOverruled(attempt, app)) return ended(attempt, 'cancelled', replacementIn(app!));
 
   return attempt.tries < attemptTriesMax ? attempt : ended(attempt, 'failed', interruptionsOf(attempt));
+}
+
+/** SOURCE-2: an operator has chosen a release since the commit was seen, and a further try would undo that. */
+function isOverruled(attempt: Attempt, app: App | undefined): boolean {
+  const isRolledBack = app?.rollout?.rolledBackBy !== undefined && app.rollout.beganMs !== attempt.afterRolloutMs;
+
+  return isRolledBack || deployedSince(attempt, app).length > 0;
+}
+
+function deployedSince({ afterRelease }: Attempt, app: App | undefined): App['releases'] {
+  return app?.releases.filter(({ number, cause }) => number > afterRelease && cause === 'deployment') ?? [];
 }
 
 function interruptionsOf({ tries, problem }: Attempt): string {

@@ -18,7 +18,9 @@ export interface Attempt extends CommitDeployment {
   /** The hash of the deployed folder. Missing for the top of the repository, where each commit counts. */
   readonly tree?: string | undefined;
   readonly consent?: Consent | undefined;
-  /** With this hash it deploys nothing. */
+  /** A stop or a removal has cancelled it, and no operator has chosen a release since. So it is repeated. */
+  readonly isPostponed?: true | undefined;
+  /** It is skipped if the folder has this hash. */
   readonly unchangedTree?: string | undefined;
   /** The state that the host of the repository has got as the status of the commit. */
   readonly reported?: CommitDeployment['state'] | undefined;

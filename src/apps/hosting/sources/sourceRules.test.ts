@@ -270,17 +270,23 @@ test('a failed preview keeps its place', () => {
   expect(world.source.pulls.map(({ attempts }) => attempts.length)).toEqual([1, 1, 0]);
 });
 
-test('a commit whose build a stop has cancelled is deployed after the start', () => {
+test.each([
+  ['by a stop is deployed after the start', { isPostponed: true }, () => undefined, 'c2'],
+  ['by an operator during a stop is not repeated', {}, () => undefined, 'c1'],
+  ['by a stop does not end a later rollback', { isPostponed: true }, (world) => world.rollBack(1), 'c0'],
+])('SOURCE-2: a build that is cancelled %s', (_name, cancellation, meanwhile, live) => {
   const world = worldWithTwoReleases();
-  const app = world.apps.get('shop');
+  const setStopped = (isStopped) => world.apps.set('shop', { ...world.apps.get('shop'), isStopped });
+
   world.push();
   world.pass();
-  world.turns.set(world.last.turn, { kind: 'cancelled', problem: 'user a stopped shop' });
-  world.apps.set('shop', { ...app, isStopped: true });
+  world.turns.set(world.last.turn, { kind: 'cancelled', problem: 'user a ended it', ...cancellation });
+  setStopped(true);
   world.settle();
   expect(world.liveCommitOf()).toBe('c1');
 
-  world.apps.set('shop', app);
+  meanwhile(world);
+  setStopped(false);
   world.settle();
-  expect(world.liveCommitOf()).toBe('c2');
+  expect(world.liveCommitOf()).toBe(live);
 });

@@ -47,19 +47,15 @@ export function settledSource(source: Source, states: TargetStates): Source {
 
   // A request means that the options may be newer than those of the release.
   const hasNewRelease = settled.main.attempts.at(-1)?.release !== source.main.attempts.at(-1)?.release;
-  const isSpent = hasNewRelease && !source.main.isRequested;
-  const options = isSpent ? { ...source.options, domains: undefined, dropsVariables: undefined } : source.options;
+  const areOptionsApplied = hasNewRelease && !source.main.isRequested;
+  const options = areOptionsApplied
+    ? { ...source.options, domains: undefined, dropsVariables: undefined }
+    : source.options;
 
   const wantsPreviews = Boolean(source.previewsMax) && !source.isEnding && !isRemoved(source, states);
   const pulls = wantsPreviews ? settled.pulls : settled.pulls.map(closed);
 
-  // A stop or a removal only postpones the commit whose build it has cancelled.
-  const isCutShort =
-    source.main.attempts.at(-1)?.state === 'building' && settled.main.attempts.at(-1)!.state === 'cancelled';
-  const isPostponed = isCutShort && (states.get(source.main.app)!.app?.isStopped || isRemoved(source, states));
-  const main = isPostponed ? { ...settled.main, isRequested: true as const } : settled.main;
-
-  return { ...settled, main, options, pulls, ...(hasReleases(source, states) && { hasReleased: true }) };
+  return { ...settled, options, pulls, ...(hasReleases(source, states) && { hasReleased: true }) };
 }
 
 function hasReleases({ main }: Source, states: TargetStates): boolean {
@@ -129,7 +125,7 @@ function needsTry({ head, attempts, isRequested }: Target, { app, turn, isEnding
   if (last === undefined) return true;
   if (isDeploying(last)) return last.state === 'building' && turn.kind === 'lost';
 
-  return isRequested === true || last.commit.hash !== head;
+  return isRequested === true || last.isPostponed === true || last.commit.hash !== head;
 }
 
 /** Adds an attempt for the head of a target, or repeats the interrupted one. */

@@ -14,7 +14,7 @@ import {
 import { type Result, success } from '../../../foundation/base/index.ts';
 import type { Changed } from '../../../management/httpApi/index.ts';
 import type { AppStore, Update } from '../runtime/index.ts';
-import { type AppState, idOfRun, waitProblemOf, withCancelledDeployments } from '../workflows/index.ts';
+import { type AppState, idOfRun, waitProblemOf, withPostponedDeployments } from '../workflows/index.ts';
 
 type Outcome = Promise<Result<Changed, string>>;
 type RemoveFences = (stores: readonly string[]) => Promise<Result<undefined, string>>;
@@ -75,7 +75,7 @@ export class AppLifecycle {
   /** It never waits, and ends all runs and pending deployments. The stop outlasts an operation in progress. */
   stop(name: string, by: string): Outcome {
     return this.#change(name, (app, { placed, pending = [] }) => ({
-      pending: withCancelledDeployments(pending, `${by} stopped ${name}`),
+      pending: withPostponedDeployments(pending, `${by} stopped ${name}`),
       app: withStop(app, { owner: operatorStop, by, atMs: Date.now() }),
       placed: withCancelledRuns(placed, `${by} stopped its application`, () => true),
     }));

@@ -24,7 +24,7 @@ import { type Changed, mustWaitFor, type RemovedAppReport } from '../../../manag
 import { unreachable } from '../core/recordStore.ts';
 import type { HostedData } from '../data/index.ts';
 import type { AppStore, Update } from '../runtime/index.ts';
-import { type AppState, claimAgainst, pastReturnText, withCancelledDeployments } from '../workflows/index.ts';
+import { type AppState, claimAgainst, pastReturnText, withPostponedDeployments } from '../workflows/index.ts';
 import { refuseOpen } from './appAdmin.ts';
 import { unknownApp } from './appLifecycle.ts';
 import { takenPortProblem } from './publicPortCheck.ts';
@@ -100,7 +100,7 @@ export class AppRemoval {
       if (state.app === undefined) throw new Error(unknownApp(name));
       refuseDuringData(state);
 
-      const pending = withCancelledDeployments(state.pending ?? [], `${name} was removed`);
+      const pending = withPostponedDeployments(state.pending ?? [], `${name} was removed`);
       return { app: next(state.app), placed: withoutWork(state.placed), pending };
     });
 

@@ -193,7 +193,9 @@ function isUnfinished(source: Source): boolean {
     if (isPull(target) && target.isClosed) return true;
     if (last === undefined) return !isPull(target);
 
-    return isDeploying(last) || target.isRequested === true || (target.head ?? last.commit.hash) !== last.commit.hash;
+    if (target.isRequested || last.isPostponed) return true;
+
+    return isDeploying(last) || (target.head ?? last.commit.hash) !== last.commit.hash;
   };
 
   return source.isEnding === true || hasReportsDue(source) || targetsOf(source).some(isOpen);

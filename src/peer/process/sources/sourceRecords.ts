@@ -112,7 +112,8 @@ async function readStates(tx: RecordTransaction, source: Source): Promise<Target
 }
 
 function turnStateOf(change: PendingChange | undefined): TurnState {
-  if (change?.end?.state === 'cancelled') return { kind: 'cancelled', problem: change.end.problem! };
+  const { state, problem, isPostponed } = change?.end ?? {};
+  if (state === 'cancelled') return { kind: 'cancelled', problem: problem!, isPostponed };
 
   return { kind: change !== undefined && isPending(change, Date.now()) ? 'running' : 'lost' };
 }

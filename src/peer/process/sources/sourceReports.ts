@@ -36,7 +36,7 @@ function reportOf({ source, states }: SourceState, problem: string | undefined):
     hasToken: source.token !== undefined,
     by,
     head: main.head,
-    isRequested: main.isRequested,
+    isRequested: main.isRequested ?? main.attempts.at(-1)?.isPostponed,
     problem,
     hold: holdOf(source, states),
     deployments: main.attempts.map(deploymentOf),

@@ -12,6 +12,7 @@ export {
   withCancelledChanges,
   withCancelledDeployments,
   withDoneChange,
+  withPostponedDeployments,
 } from './pendingChanges.ts';
 export { Turn } from './turn.ts';
 export {

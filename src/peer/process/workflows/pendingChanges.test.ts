@@ -1,5 +1,11 @@
 import { expect, test } from 'vitest';
-import { cancellationOf, pendingOperations, turnProblemOf, withCancelledDeployments } from './pendingChanges.ts';
+import {
+  cancellationOf,
+  pendingOperations,
+  turnProblemOf,
+  withCancelledDeployments,
+  withPostponedDeployments,
+} from './pendingChanges.ts';
 
 const nowMs = 100_000;
 const changeOf = (id, more = {}) => ({
@@ -43,4 +49,11 @@ test('a change is listed while it is pending, and shortly after its end', () => 
     'a waiting',
     'b failed',
   ]);
+});
+
+test('a stop postpones only the deployments that it cancels itself', () => {
+  const rejected = { id: 'a', kind: 'deployment', end: { state: 'cancelled', problem: 'user a cancelled it' } };
+  const all = withPostponedDeployments([rejected, { id: 'b', kind: 'deployment' }], 'user a stopped shop');
+
+  expect(all.map(({ end }) => end.isPostponed)).toEqual([undefined, true]);
 });

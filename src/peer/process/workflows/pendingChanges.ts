@@ -14,8 +14,15 @@ export interface PendingChange {
   readonly renewedMs: number;
   /** One that builds holds up no other. */
   readonly step: 'building' | 'waiting';
+  readonly end?: ChangeEnd | undefined;
+}
+
+interface ChangeEnd {
   /** `done`: it has stored its release. */
-  readonly end?: { readonly state: 'done' | 'failed' | 'cancelled'; readonly problem?: string } | undefined;
+  readonly state: 'done' | 'failed' | 'cancelled';
+  readonly problem?: string;
+  /** A stop or a removal of the application has cancelled it. Nobody has rejected its files. */
+  readonly isPostponed?: true;
 }
 
 /** Whether it has neither ended nor lost its peer or its client. */
@@ -53,6 +60,14 @@ export function withCancelledDeployments(
   const earlier = earlierThan(beforeId, all).filter(({ kind }) => kind === 'deployment');
 
   return withCancelledChanges(all, problem, (one) => earlier.includes(one));
+}
+
+/** Cancels all deployments for a stop or a removal. A followed branch repeats its own when the application is back. */
+export function withPostponedDeployments(all: readonly PendingChange[], problem: string): readonly PendingChange[] {
+  const next = withCancelledDeployments(all, problem);
+  if (next === all) return all;
+
+  return next.map((one, i) => (one === all[i] ? one : { ...one, end: { ...one.end!, isPostponed: true } }));
 }
 
 /** Ends a change in the transaction that stores it, so that no later cancellation can seem to succeed. */
