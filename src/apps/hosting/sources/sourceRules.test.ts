@@ -258,6 +258,25 @@ test('a release that the system takes back fails, however many commits were skip
   expect(world.source.main.attempts[0]).toMatchObject({ state: 'failed', problem: 'v2 was taken back: /cart fails' });
 });
 
+test('a commit is not skipped if the release with its folder was taken back', () => {
+  const world = worldWithTwoReleases();
+  const change = (fields) => {
+    world.source = withAttempt(world.source, world.source.count, (one) => ({ ...one, ...fields }));
+  };
+
+  change({ tree: 'same' });
+  world.push();
+  world.pass();
+  expect(world.last.unchangedTree).toBe('same');
+  change({ state: 'unchanged', tree: 'same' });
+
+  const rollout = { to: 1, phase: 'live', undone: { release: 2, reason: '/cart fails' } };
+  world.apps.set('shop', { ...world.apps.get('shop'), live: 1, rollout });
+  world.push();
+  world.pass();
+  expect(world.last).toMatchObject({ state: 'building', unchangedTree: undefined });
+});
+
 test('a failed preview keeps its place', () => {
   const world = worldWithTwoReleases();
   for (const pull of [1, 2, 3]) world.openPull(pull);

@@ -153,7 +153,7 @@ export function withNextTry(
     const earlier = isInterrupted ? withLast(target, { ...last, ...replaced }).attempts : target.attempts;
     const commit = { hash: target.head! };
     const attempt = { ...start, number: ++count, commit, state: 'building', beganMs: nowMs, tries: 1 } as const;
-    const unchangedTree = target.isRequested || !app?.live ? undefined : deployedTreeOf(last);
+    const unchangedTree = target.isRequested || !app?.live ? undefined : deployedTreeOf(lastRealOf(target.attempts));
     const kept = isPull(target) ? previewAttemptsKept : branchAttemptsKept;
     const attempts = [...keptOf(earlier, kept - 1), { ...attempt, unchangedTree, consent: target.consent }];
 
@@ -173,7 +173,7 @@ function keptOf(attempts: readonly Attempt[], count: number): readonly Attempt[]
 
 /** It also counts after a rollback: a commit in another folder must not bring the rejected files back. */
 function deployedTreeOf(attempt: Attempt | undefined): string | undefined {
-  return attempt?.state === 'live' || attempt?.state === 'unchanged' ? attempt.tree : undefined;
+  return attempt?.state === 'live' ? attempt.tree : undefined;
 }
 
 /** Returns why the head of the branch does not run, if no deployment says that. */
