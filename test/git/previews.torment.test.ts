@@ -109,6 +109,13 @@ test('a pull request gets a preview without the secrets of production, and leave
     commandMsMax,
   );
 
+  // The settings outlive this command while the preview is removed.
+  const webhook = await first.selfman('git webhook shop');
+  await first.selfman('git unfollow shop');
+  await first.selfman(`git follow shop ${shop.url}`);
+  expect(await first.selfman('git webhook shop')).not.toBe(webhook);
+  expect(await sourceOf(first, 'shop')).toMatchObject({ hasToken: false });
+
   await first.selfman('git unfollow shop');
   await eventually(async () => {
     expect(await appNames()).toEqual(['shop']);

@@ -35,7 +35,8 @@ export async function follow(given: string, url: string | undefined, flags: Foll
 
   const name = flags.env === undefined ? given : `${given}-${flags.env}`;
   const reader = new PatientReader(flags);
-  const known = (await readSources(reader)).find(({ app }) => app === name);
+  const former = (await readSources(reader)).find(({ app }) => app === name);
+  const known = former?.isEnding ? undefined : former;
   const body = JSON.stringify(await requestOf(name, url, known, flags));
   if (flags.check) return showPlan(name, body, flags);
 
@@ -47,7 +48,7 @@ export async function follow(given: string, url: string | undefined, flags: Foll
   const removed = previewCountOf(known) - previewCountOf(report);
   if (removed > 0) console.log(`${counted(removed, 'preview')} will be removed, with all data.`);
 
-  const isDeploying = report.isRequested || report.deployments.at(-1)?.number !== known?.deployments.at(-1)?.number;
+  const isDeploying = report.isRequested || report.deployments.at(-1)?.number !== former?.deployments.at(-1)?.number;
   if (isDeploying && report.hold === undefined) await followDeployment(name, undefined, flags);
   if (known?.url !== report.url)
     console.log(`A push is found within a minute. To deploy it at once, add a webhook: selfman git webhook ${name}`);

@@ -95,6 +95,8 @@ export interface SourceReport extends Omit<SourceRequest, 'token' | 'previewValu
   readonly head?: string | undefined;
   /** An operator wants the head deployed, and that has not begun. */
   readonly isRequested?: true | undefined;
+  /** It is no longer followed, and goes with its last preview or status. */
+  readonly isEnding?: true | undefined;
   /** Why the repository or its API cannot be used. */
   readonly problem?: string | undefined;
   /** Why the head is not deployed now, such as `shop is stopped`. */

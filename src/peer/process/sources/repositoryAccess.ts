@@ -45,7 +45,7 @@ export async function reachBranch(
   if (!stored.ok) return failure({ text: unreachable });
 
   // SOURCE-8: a stored token goes only to the addresses that it was given for.
-  const known = stored.value?.url === url ? stored.value : undefined;
+  const known = stored.value?.url === url && !stored.value.isEnding ? stored.value : undefined;
   const keptToken =
     request.token === undefined && (request.api ?? known?.api) === known?.api ? known?.token : undefined;
   const token = typeof request.token === 'string' ? seal.seal(request.token) : keptToken;

@@ -105,7 +105,7 @@ export class SourceAdmin {
     const attempts = (former?.main.attempts ?? []).map((one) =>
       api === known?.api && known ? one : { ...one, reported: one.state },
     );
-    const hasSecret = former !== undefined && seal.canOpen(former.webhookSecret);
+    const hasSecret = former !== undefined && !former.isEnding && seal.canOpen(former.webhookSecret);
 
     return {
       ...login,

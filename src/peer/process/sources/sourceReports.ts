@@ -37,6 +37,7 @@ function reportOf({ source, states }: SourceState, problem: string | undefined):
     by,
     head: main.head,
     isRequested: main.isRequested ?? main.attempts.at(-1)?.isPostponed,
+    isEnding: source.isEnding,
     problem,
     hold: holdOf(source, states),
     deployments: main.attempts.map(deploymentOf),
