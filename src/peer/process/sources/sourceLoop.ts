@@ -96,7 +96,9 @@ export class SourceLoop {
       this.#build(records, checked!.source, target);
 
     const state = checked ?? settled.value;
-    if (hasReportsDue(state.source) && schedule.mayReport(performance.now()))
+    // A report that finds nothing to send clears the problem of an earlier one, such as of a closed pull request.
+    const mustReport = hasReportsDue(state.source) || schedule.reportProblem !== undefined;
+    if (mustReport && schedule.mayReport(performance.now()))
       this.#once(this.#reporting, name, () => this.#report(records, name, schedule));
 
     const isReporting = state.source.api !== undefined && schedule.reportProblem === undefined;
