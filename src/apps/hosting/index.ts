@@ -378,6 +378,7 @@ export {
   type BranchState,
   dueTargetsOf,
   holdOf,
+  holdsPlace,
   isRemoved,
   type OpenPull,
   settledSource,

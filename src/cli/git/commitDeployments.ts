@@ -90,8 +90,8 @@ async function untilBegun(name: string, pull: number | undefined, reader: Patien
     const last = ofPull === undefined ? report.deployments.at(-1) : ofPull.deployment;
     if (!(ofPull ?? report).isRequested && last !== undefined) return last.number;
 
-    const taken = report.pullRequests.filter(({ deployment }) => deployment !== undefined).length;
-    if (ofPull !== undefined && last === undefined && taken >= report.previewsMax!)
+    const taken = report.pullRequests.filter(({ hasPlace }) => hasPlace).length;
+    if (ofPull?.hasPlace === false && taken >= report.previewsMax!)
       throw new Exit(
         3,
         `All places for previews are taken, so pull request ${pull} waits. To add one: selfman git follow ${name} --previews ${taken + 1}`,

@@ -112,7 +112,7 @@ export function dueTargetsOf(source: Source, states: TargetStates): readonly Tar
 }
 
 /** A failed one keeps its place too. Otherwise all old pull requests of a repository could be tried in a row. */
-function holdsPlace({ attempts }: PullTarget, { app, isRecent }: TargetState): boolean {
+export function holdsPlace({ attempts }: PullTarget, { app, isRecent }: TargetState): boolean {
   const state = attempts.at(-1)?.state;
 
   return app?.expiresMs !== undefined || state === 'building' || (state === 'failed' && isRecent);

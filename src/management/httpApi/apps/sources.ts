@@ -80,6 +80,8 @@ export interface PullRequestReport {
   /** The name of its preview, such as `shop-pr-12`. */
   readonly app: string;
   readonly isRequested?: true | undefined;
+  /** It counts towards the limit of previews. */
+  readonly hasPlace: boolean;
   /** Missing while it has no preview: that waits for a place, or has expired. */
   readonly deployment?: CommitDeployment | undefined;
 }

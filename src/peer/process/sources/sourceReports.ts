@@ -1,4 +1,4 @@
-import { type Attempt, holdOf } from '../../../apps/hosting/index.ts';
+import { type Attempt, holdOf, holdsPlace } from '../../../apps/hosting/index.ts';
 import type { Result } from '../../../foundation/base/index.ts';
 import type { CommitDeployment, SourceReport } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
@@ -41,11 +41,13 @@ function reportOf({ source, states }: SourceState, problem: string | undefined):
     problem,
     hold: holdOf(source, states),
     deployments: main.attempts.map(deploymentOf),
-    pullRequests: open.map(({ number, title, app, attempts, isRequested }) => {
+    pullRequests: open.map((pull) => {
+      const { number, title, app, attempts, isRequested } = pull;
       const last = attempts.at(-1);
       const hasExpired = last?.release !== undefined && states.get(app)!.app === undefined;
+      const deployment = last && !hasExpired ? deploymentOf(last) : undefined;
 
-      return { number, title, app, isRequested, deployment: last && !hasExpired ? deploymentOf(last) : undefined };
+      return { number, title, app, isRequested, hasPlace: holdsPlace(pull, states.get(app)!), deployment };
     }),
   };
 }
