@@ -21,7 +21,7 @@ import { Turn } from '../workflows/index.ts';
 import { DeploymentLog } from './deploymentLog.ts';
 import { buildMsMax, valueNamesMax } from './limits.ts';
 import { branchRights, type Planned, type ProjectPlanner, problemLineOf } from './projectPlanner.ts';
-import { changeSource } from './sourceRecords.ts';
+import { changeSource, type SourceState } from './sourceRecords.ts';
 
 export interface DeploymentParts {
   readonly root: Root;
@@ -32,8 +32,8 @@ export interface DeploymentParts {
   readonly stopping: AbortSignal;
 }
 
-/** The problems after which another try may succeed. Those of other commands advise that. */
-const passingProblem = /\b(try|deploy) again\b(?! to)|the runner of this peer/i;
+/** The problems after which another try may succeed. Their messages advise one. */
+const transientProblem = /\b(try|deploy) again\b(?! to)|the runner of this peer/i;
 
 /**
  * One try to deploy the head of a target. It takes its turn like any deployment, but before the checkout. So a rollback,
@@ -108,13 +108,14 @@ export class CommitDeployment {
     const request = { ...planned.deployment, secrets, preview, mayLeaveData, by: requesterOf(this.#target) };
     const done = await apps.deployInTurn(app, request, { print: async (piece) => log.print(piece), left }, this.#turn);
     if (done.ok) {
+      await this.#noteValues(Object.keys(planned.deployment.secrets?.values ?? {}).slice(-valueNamesMax));
       log.addLine(`v${done.value} is stored, and its rollout begins.`);
       return done;
     }
 
-    const isPassing =
-      done.error === unreachable || done.error.startsWith(outcomeIsOpen) || passingProblem.test(done.error);
-    return this.#fail(`Nothing was deployed: ${done.error}.`, isPassing, log, done.error);
+    const isTransient =
+      done.error === unreachable || done.error.startsWith(outcomeIsOpen) || transientProblem.test(done.error);
+    return this.#fail(`Nothing was deployed: ${done.error}.`, isTransient, log, done.error);
   }
 
   async #plan(source: Source, left: AbortSignal): Promise<Planned> {
@@ -149,20 +150,30 @@ export class CommitDeployment {
     );
     if (known === undefined || valueNames.length === 0) return given;
 
-    const noted = await changeSource(this.#parts.root.records, this.#name, ({ source: present }) => ({
-      ...present,
-      pulls: present.pulls.map((pull) => (pull.app === app ? { ...pull, valueNames } : pull)),
-    }));
+    const noted = await this.#noteValues(valueNames);
 
     // A secret that a release needs cannot be removed.
-    const releases = (noted.ok && noted.value?.states.get(app)?.app?.releases) || [];
+    const releases = noted?.states.get(app)?.app?.releases ?? [];
     const withdrawn = valueNames.map((name) => [name, releases.some((one) => needsSecret(one, name)) ? '' : undefined]);
 
     return { values: { ...Object.fromEntries(withdrawn), ...given?.values }, isAdmin: false };
   }
 
-  /** After a passing problem the attempt stays `building`, so that the manager repeats it. */
-  async #fail(text: string, isPassing: boolean, log: DeploymentLog, gist = text): Promise<Result<never, string>> {
+  /** Stores the names of the secrets that the next deployment of a preview may withdraw. An operator may set others. */
+  async #noteValues(valueNames: readonly string[]): Promise<SourceState | undefined> {
+    const { app } = this.#target;
+    if (!isPull(this.#target)) return undefined;
+
+    const noted = await changeSource(this.#parts.root.records, this.#name, ({ source: present }) => ({
+      ...present,
+      pulls: present.pulls.map((pull) => (pull.app === app ? { ...pull, valueNames } : pull)),
+    }));
+
+    return noted.ok ? noted.value : undefined;
+  }
+
+  /** After a transient problem the attempt stays `building`, so that the manager repeats it. */
+  async #fail(text: string, isTransient: boolean, log: DeploymentLog, gist = text): Promise<Result<never, string>> {
     const { signal } = this.#turn;
     if (signal.aborted || this.#parts.stopping.aborted) {
       const reason: string = signal.aborted ? signal.reason : 'its peer has stopped';
@@ -176,7 +187,7 @@ export class CommitDeployment {
 
     // The state tells readers that the log is complete.
     await log.close();
-    await this.#note(isPassing && !isLate ? { problem } : { problem, state: 'failed' });
+    await this.#note(isTransient && !isLate ? { problem } : { problem, state: 'failed' });
     return failure(problem);
   }
 
