@@ -49,14 +49,12 @@ test('a live release that fails goes back to the one before it', () => {
   });
 });
 
-test('a release that fails after a rollback offers no older one', () => {
+test('a release that fails after a rollback offers its own data, and no older release', () => {
   const instances = [{ id: 'web.1', peer: 'a', release: 2, state: 'failing', problem: 'exit code 5' }];
 
-  expect(troubleOf(shop({ to: 2, phase: 'live', rolledBackBy: 'ann' }, { instances }))).toMatchObject({
-    lines: [expect.anything(), expect.stringContaining('under Releases')],
-    rollbackTo: undefined,
-    restoreTo: undefined,
-  });
+  const { rollbackTo, restoreTo } = troubleOf(shop({ to: 2, phase: 'live', rolledBackBy: 'ann' }, { instances }));
+
+  expect([rollbackTo, restoreTo]).toEqual([undefined, { release: 2 }]);
 });
 
 test('a release is not blamed while another instance of the service works', () => {

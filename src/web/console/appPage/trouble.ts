@@ -71,20 +71,15 @@ function brokenRelease(app: AppReport): Trouble | undefined {
   const cause = failing ? `${failing.id} on peer ${failing.peer} fails: ${failing.problem}` : regression?.problem;
   if (cause === undefined || isStopped) return undefined;
 
-  // After a rollback the predecessor is not what ran last, and its data is far older than the user expects.
-  const isRolledBack = app.rollout?.rolledBackBy !== undefined;
-  const before = isRolledBack ? undefined : predecessorOf(releases, release)?.number;
-  const advice = isRolledBack
-    ? 'It came back by a rollback. Choose another release, or its data, under Releases'
-    : undefined;
+  const lines = [cause, regression?.migration].flatMap((words) => (words === undefined ? [] : `${words}.`));
+  const trouble = { title: `v${release} does not work`, lines, logPart: failing?.id };
 
-  return {
-    title: `v${release} does not work`,
-    lines: [cause, regression?.migration, advice].flatMap((words) => (words === undefined ? [] : `${words}.`)),
-    logPart: failing?.id,
-    rollbackTo: before,
-    restoreTo: before === undefined ? undefined : { release: before },
-  };
+  // The release that a rollback has left may have changed the data. The one before this is not what ran last.
+  if (app.rollout?.rolledBackBy !== undefined)
+    return { ...trouble, lines: [...lines, 'It came back by a rollback.'], restoreTo: { release } };
+
+  const before = predecessorOf(releases, release)?.number;
+  return before === undefined ? trouble : { ...trouble, rollbackTo: before, restoreTo: { release: before } };
 }
 
 function undoneRelease({ to, undone }: Rollout): Trouble | undefined {
