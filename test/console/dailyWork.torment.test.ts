@@ -58,6 +58,7 @@ test('an operator does the daily work in the console, and a reader only looks', 
   await applyUpdate(stage);
   await editComposeFile(stage);
   await lookAtAllPages(stage.ui);
+  await reuseRemovedName(stage);
 
   expect(stage.ui.complaints).toEqual([]);
 });
@@ -85,6 +86,24 @@ async function deployComposeFile({ ui, machine }: Stage): Promise<void> {
   await ui.sees('v1 went live.', ui.card('Deployment'));
   await ui.checkAtBothWidths('deployed');
   await addNote(machine, 'first');
+}
+
+async function reuseRemovedName({ ui, machine }: Stage): Promise<void> {
+  const { page } = ui;
+  await machine.selfman('apps remove notes');
+  await page.getByRole('link', { name: 'Applications' }).first().click();
+  await ui.sees('notes', ui.card('Removed applications'));
+
+  await page.getByRole('link', { name: 'New application' }).click();
+  await page.getByRole('button', { name: 'Compose file' }).click();
+  await page.getByLabel('Name of the application').fill('notes');
+  await page.getByLabel('Content of compose.yaml').fill(compose);
+  await addVariables(ui, { MOTTO: 'other' });
+  await page.getByRole('button', { name: 'Show the plan' }).click();
+
+  await ui.sees('notes is a removed application', page.getByRole('dialog'));
+  await ui.answer({});
+  await ui.sees('notes was removed. This release gets its data', ui.card('Plan'));
 }
 
 async function addDomain({ ui, machine }: Stage): Promise<void> {

@@ -1,11 +1,13 @@
 import { h, type JSX } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
-import type { AppReport, LoginReport, PlanReport } from '../../../management/httpApi/index.ts';
+import type { AppReport, LoginReport, PlanReport, RemovedAppReport } from '../../../management/httpApi/index.ts';
 import { appLink, commitText } from '../apps/appFacts.ts';
 import { perform } from '../parts/actions.ts';
 import { changeJson, sendChange } from '../parts/changeRequests.ts';
+import { ask } from '../parts/dialog.ts';
 import { form, submitButton } from '../parts/fields.ts';
 import { block, card, note, stack } from '../parts/layout.ts';
+import { readJson } from '../parts/requests.ts';
 import { Shared, useShared } from '../parts/shared.ts';
 import { type Draft, requestOf } from './draft.ts';
 import {
@@ -69,6 +71,7 @@ export function DeployForm({
   };
   const showPlan = async (): Promise<undefined> => {
     if (takenNames.includes(draft.name)) throw new Error(`${draft.name} exists already. Deploy it on its page Source.`);
+    if (app === undefined && !(await mayStoreVariables(draft))) return;
 
     setPlanned(undefined);
     setPlanned({ draft, plan: await planOf(draft, login) });
@@ -143,6 +146,22 @@ function setDraft(app: string | undefined, draft: Draft | undefined): void {
   else next.set(app, draft);
 
   drafts.set(next);
+}
+
+/** A removed application keeps its secrets, and the variables of a draft with its name would replace them. */
+async function mayStoreVariables({ name, variables }: Draft): Promise<boolean> {
+  if (variables.length === 0) return true;
+
+  const removed = await readJson<readonly RemovedAppReport[]>('removed-apps');
+  if (removed.every((one) => one.name !== name)) return true;
+
+  const answer = await ask({
+    title: `Change the variables of ${name}`,
+    verb: 'Change',
+    isDestructive: true,
+    text: `${name} is a removed application, whose data may need its present values. For a new one, choose another name.`,
+  });
+  return answer !== undefined;
 }
 
 /** The variables are stored first, because the plan checks that they have values. */
