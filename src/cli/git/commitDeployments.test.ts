@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { newsIn } from './commitDeployments.ts';
+import { newOutputIn } from './commitDeployments.ts';
 
 test.each([
   ['a\nb', '', 'a\nb'],
@@ -7,5 +7,5 @@ test.each([
   ['b\nc\nd\n', 'a\nb\nc\n', 'd\n'],
   ['x\n', 'a\nb\n', 'x\n'],
 ])('the log %j adds to %j the text %j', (log, shown, news) => {
-  expect(newsIn(log, shown)).toBe(news);
+  expect(newOutputIn(log, shown)).toBe(news);
 });

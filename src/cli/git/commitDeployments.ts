@@ -68,7 +68,7 @@ export async function followDeployment(name: string, pull: number | undefined, f
     if (found === undefined) throw new Exit(1, `A later deployment has replaced it. See selfman git status ${name}`);
 
     const log = await readLog(name, number, flags).catch(() => shown);
-    process.stdout.write(newsIn(log, shown));
+    process.stdout.write(newOutputIn(log, shown));
     shown = log;
 
     const { app, deployment } = found;
@@ -135,7 +135,7 @@ async function readLog(name: string, number: number, flags: PeerFlags): Promise<
 }
 
 /** Returns the part of a log that follows what was shown. A long log loses its first lines, and a new try all. */
-export function newsIn(log: string, shown: string): string {
+export function newOutputIn(log: string, shown: string): string {
   for (let start = 0; start < shown.length; start = shown.indexOf('\n', start) + 1 || shown.length)
     if (log.startsWith(shown.slice(start))) return log.slice(shown.length - start);
 

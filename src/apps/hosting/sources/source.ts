@@ -49,7 +49,7 @@ export interface PullTarget extends Target {
   /** The secrets that its deployments have set. */
   readonly valueNames?: readonly string[] | undefined;
   /** Its comment, and the state that this shows. */
-  readonly comment?: { readonly id: number | undefined; readonly news: string } | undefined;
+  readonly comment?: { readonly id: number | undefined; readonly state: string } | undefined;
 }
 
 export interface DeployKey {

@@ -54,7 +54,7 @@ export const sourceOperations: readonly Operation[] = [
     ...forUsers,
     route: 'DELETE /sources/:name',
     action: 'make {name} stop following its branch',
-    summary: 'Ends that, and removes the previews. The application stays as it is',
+    summary: 'Stops following the branch, and removes the previews. The application stays as it is',
     run: async ({ sources }, _, context) =>
       changeResponse(await named(context, (name) => sources.admin.unfollow(name))),
   }),
@@ -152,5 +152,5 @@ async function named<T>(
 ): Promise<Result<T, string>> {
   const name = nameOf(context);
 
-  return appNamePattern.test(name) ? use(name) : failure('that is no name of an application');
+  return appNamePattern.test(name) ? use(name) : failure('the name of the application is invalid');
 }

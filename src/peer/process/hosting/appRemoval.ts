@@ -175,7 +175,7 @@ export class AppRemoval {
   }
 }
 
-/** Tells somebody who deploys under the name of a removed application what the release takes over. */
+/** Returns a note on what a release takes over from a removed application; nothing for another. */
 export function removalNotesOf(app: App | undefined): readonly string[] {
   if (app === undefined || removalOf(app) === undefined) return [];
 

@@ -1,6 +1,6 @@
 import { previewFilesMs } from '../core/limits.ts';
 
-/** What this machine does for an application. `stopping`: its instances still run, although they are not wanted. */
+/** The state of an application on this machine. `stopping`: its instances still run, although they are not wanted. */
 export type LocalUse = 'wanted' | 'stopping' | 'none';
 
 interface EndedPreviewsHost {
@@ -8,7 +8,7 @@ interface EndedPreviewsHost {
   removeFilesOf(app: string): void;
 }
 
-/** Has the logs and the history of a preview removed after its end. If this peer misses that, they expire as usual. */
+/** Removes the logs and the history of a preview after its end. If this peer misses that, they expire as usual. */
 export class EndedPreviews {
   readonly #host: EndedPreviewsHost;
   #previews: ReadonlySet<string> = new Set();

@@ -111,9 +111,9 @@ export class ForgeClient {
 function pauseIn(headers: Headers): number {
   const resetMs = Number(headers.get('x-ratelimit-reset')) * 1_000 - Date.parse(headers.get('date') ?? '');
   const isUsedUp = headers.get('x-ratelimit-remaining') === '0';
-  const askedMs = Number(headers.get('retry-after')) * 1_000 || (isUsedUp && resetMs) || 0;
+  const retryAfterMs = Number(headers.get('retry-after')) * 1_000 || (isUsedUp && resetMs) || 0;
 
-  return Math.min(rateLimitMsMax, Math.max(rateLimitMsMin, askedMs));
+  return Math.min(rateLimitMsMax, Math.max(rateLimitMsMin, retryAfterMs));
 }
 
 /** A renamed repository redirects. `fetch` would turn a POST into a GET, and so report a false success. */

@@ -31,7 +31,7 @@ export interface ReportParts {
 }
 
 /** The state of the last comment of a pull request. */
-export const closedNews = 'closed';
+export const closedCommentState = 'closed';
 
 /** Gitea answers 500 for a commit that a force push has dropped, and GitHub 422. */
 const unknownCommitStatuses = [404, 422, 500];
@@ -90,7 +90,7 @@ async function sendComment(
   const text = pull.isClosed ? heading : `${heading}\n\n${shortHashOf(last.commit.hash)}: ${publicTextOf(name, last)}`;
 
   const sent = await forge.setComment(pull.number, pull.comment?.id, text);
-  const comment = { id: sent.ok ? sent.value : undefined, news: newsOf(pull) };
+  const comment = { id: sent.ok ? sent.value : undefined, state: commentStateOf(pull) };
   if (!sent.ok && !pull.isClosed)
     return `the comment in pull request ${pull.number} was not written: ${sent.error.text}`;
 
@@ -110,11 +110,11 @@ function publicTextOf(name: string, attempt: Attempt): string {
 }
 
 function isCommentDue(pull: PullTarget): boolean {
-  return pull.attempts.length > 0 && newsOf(pull) !== pull.comment?.news;
+  return pull.attempts.length > 0 && commentStateOf(pull) !== pull.comment?.state;
 }
 
-function newsOf({ isClosed, attempts }: PullTarget): string {
+function commentStateOf({ isClosed, attempts }: PullTarget): string {
   const last = attempts.at(-1);
 
-  return isClosed ? closedNews : `${last?.number} ${last?.state}`;
+  return isClosed ? closedCommentState : `${last?.number} ${last?.state}`;
 }

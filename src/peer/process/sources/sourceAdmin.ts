@@ -16,7 +16,7 @@ import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
-import { closedNews } from './forgeReports.ts';
+import { closedCommentState } from './forgeReports.ts';
 import type { Forges } from './forges.ts';
 import { revisionBytes, webhookSecretBytes } from './limits.ts';
 import { type AccessParts, findApi, type ReachedBranch, reachBranch } from './repositoryAccess.ts';
@@ -217,7 +217,7 @@ function abandoned(pull: PullTarget): PullTarget {
     return { ...one, state, reported: state, release: undefined };
   });
 
-  return { ...pull, attempts, isClosed: true, comment: { id: undefined, news: closedNews } };
+  return { ...pull, attempts, isClosed: true, comment: { id: undefined, state: closedCommentState } };
 }
 
 function unknownSource(name: string): string {

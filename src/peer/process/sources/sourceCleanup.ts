@@ -13,7 +13,7 @@ const { pendingChanges, workflows } = systemRecords;
 export function hasCleanupDue(state: SourceState): boolean {
   const { isEnding, pulls } = state.source;
 
-  return isEnding === true || isForgotten(state) || pulls.some(({ isClosed }) => isClosed);
+  return isEnding === true || isRemovedForGood(state) || pulls.some(({ isClosed }) => isClosed);
 }
 
 /** `isReporting`: the host takes reports, so a target waits for its last one. */
@@ -37,7 +37,7 @@ export async function cleanUp(
       else if (pull.attempts.length > 0) tx.delete(pendingChanges.at(pull.app));
     }
 
-    const isOver = isEnding || (isForgotten(state) && !(await isRecovering(tx)));
+    const isOver = isEnding || (isRemovedForGood(state) && !(await isRecovering(tx)));
     if (isOver && kept.length === 0 && !mustWait(main)) return undefined;
 
     // One of them may be open again, and another may get its place.
@@ -64,7 +64,7 @@ async function isGone(tx: RecordTransaction, { app, attempts }: PullTarget, { st
 }
 
 /** A removed application keeps its source for as long as it can be brought back. */
-function isForgotten({ source, states }: SourceState): boolean {
+function isRemovedForGood({ source, states }: SourceState): boolean {
   const { app } = states.get(source.main.app)!;
 
   return isRemoved(source, states) && (app === undefined || removalOf(app) === undefined);

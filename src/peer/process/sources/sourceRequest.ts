@@ -55,12 +55,12 @@ const options = {
 const sourceSchema = z.strictObject({
   ...options,
   url: line,
-  branch: line.refine(isBranchName, 'It is no name of a branch').optional(),
+  branch: line.refine(isBranchName, 'Use the name of a branch, such as main').optional(),
   folder: path.transform((text) => (text === '.' ? undefined : text)).optional(),
   token: line.regex(/^[!-~]+$/, 'Use the token alone, without spaces').nullish(),
   api: line
     .regex(/^https?:\/\/[^\s/@?#]+(\/[^\s?#]*)?$/, 'Use an address such as https://git.example.org/api/v1')
-    .refine((text) => URL.canParse(text), 'It is no URL')
+    .refine((text) => URL.canParse(text), 'Use a valid URL')
     .transform((text) => text.replace(/\/+$/, ''))
     .optional(),
   previewsMax: z.int().min(0).max(previewsMaxLimit).optional(),

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { isLoggedOut, Shared, useIsActive, useShared } from './shared.ts';
 
 export const noAnswer = 'This peer does not answer. It has stopped or cannot be reached.';
-const mayHaveChanged = 'A change may have been made all the same.';
+const mayHaveChanged = 'A change may still have been applied.';
 const timeoutMs = 30_000;
 const retryMs = 3_000;
 

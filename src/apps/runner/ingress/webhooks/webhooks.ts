@@ -13,7 +13,7 @@ export interface WebhooksHost {
 }
 
 /** The same for an unknown application, so that the reply names none. */
-const refused: Reply = [403, 'Wrong signature, or no such application. selfman git webhook shows the settings.'];
+const refused: Reply = [403, 'Invalid signature, or no such application. selfman git webhook shows the settings.'];
 
 export function isWebhook({ url = '' }: IncomingMessage): boolean {
   return url.startsWith(webhookPathPrefix);
