@@ -8,7 +8,7 @@ const self = 'node scripts/http-reference.mjs';
 
 const intro = `Each peer serves HTTP at the address of \`--http\`. A response is a sentence unless another type is given. Parameters in brackets are optional. A route that lists \`at=PEER\` passes the request to that peer over the peer port. Keys are written [as the command line shows them](../operate/cells.md#split-and-merge).
 
-In a system [with passwords](../operate/secure.md) a request needs a user with the role in the table, and with access to the keys that are named there. In a system without passwords, a request that is marked *deploy key* needs the header \`x-deploy-key\` with the content of \`deploy.key\` in the folder of a peer. A [token](../operate/team.md#tokens-for-ci) goes into the header \`Authorization: Token NAME:SECRET\`, and sees only its applications.
+In a system [with passwords](../operate/secure.md) a request needs a user with the role in the table, and with access to the keys that are named there. In a system without passwords, a request that is marked *deploy key* needs the header \`x-deploy-key\` with the content of \`deploy.key\` in the folder of a peer. A [token](../operate/team.md#tokens-for-ci) goes into the header \`Authorization: Token NAME:SECRET\`; its line is \`st1-…:NAME:SECRET@…\`. It sees only its applications.
 
 | status | meaning |
 |---|---|
