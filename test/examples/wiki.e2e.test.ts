@@ -160,8 +160,8 @@ test('posts from other sites and input beyond a limit are refused', async () => 
 });
 
 test('a text that is too costly to format is stored and shown as plain text', async () => {
-  // Its HTML would have 30 GB.
-  const saving = wiki.save('Slow', 0, `[x]: /${'x'.repeat(100_000)}\n${'\n[x]'.repeat(300_000)}`);
+  // Its HTML would have 27 MB.
+  const saving = wiki.save('Slow', 0, `${'>'.repeat(50)}\n\n`.repeat(20_000));
   expect((await wiki.save('Fast', 0, '*Fast*')).status).toBe(303);
   expect((await saving).status).toBe(303);
   expect((await wiki.request('/wiki/Slow')).body.includes('This page is too complex to format.')).toBe(true);

@@ -4,7 +4,7 @@ export const limits = {
   textBytes: 2 * 1024 * 1024,
   /** A form with the largest text: a line end takes six bytes, `%0D%0A`. */
   formBytes: 13 * 1024 * 1024,
-  /** Characters of a rendered page. A short text can repeat a long link many times. */
+  /** Characters of a rendered page. One character of a text can become a whole element. */
   htmlLength: 16 * 1024 * 1024,
   titleBytes: 255,
   authorBytes: 255,
