@@ -33,7 +33,7 @@ test('a pruning removes the data that an unfinished one has left without snapsho
   expect(filesIn('data')).not.toEqual([]);
 
   const record = { expired: { count: 1, runMs: 0 } };
-  const repository = { record, update: async (change) => Object.assign(record, change(record)) };
+  const repository = { record, open: () => restic, update: async (change) => Object.assign(record, change(record)) };
   const order = { access, cache, system: 'old', dueMs: 1 };
   await prune({
     repository,
