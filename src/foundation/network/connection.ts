@@ -101,8 +101,9 @@ function pipeInTurns(from: Duplex, to: Duplex): void {
   };
 
   from.pipe(to);
-  from.on('data', countPassedBytes);
   from.on('data', (chunk: Buffer) => {
+    countPassedBytes(chunk);
+
     turnBytes += chunk.length;
     if (turnBytes < turnBytesMax) return;
 
