@@ -102,8 +102,10 @@ async function reuseRemovedName({ ui, machine }: Stage): Promise<void> {
   await page.getByRole('button', { name: 'Show the plan' }).click();
 
   await ui.sees('notes is a removed application', page.getByRole('dialog'));
+  await ui.checkAtBothWidths('removed-name');
   await ui.answer({});
   await ui.sees('notes was removed. This release gets its data', ui.card('Plan'));
+  await ui.checkAtBothWidths('removed-name-plan');
 }
 
 async function addDomain({ ui, machine }: Stage): Promise<void> {

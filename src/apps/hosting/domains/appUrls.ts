@@ -64,7 +64,7 @@ export function mainUrlsOf(
   if (ingress === undefined) return [];
 
   const main = ownUrlsOf(app, certificates).slice(0, 1);
-  // Scripts read the port, also the usual one.
+  // Released versions print the port here, even 80.
   const local = `http://${localNameOf(app)}:${ingress.port}${localPath.replace(/\/$/, '')}`;
   const showsLocal = isLocal ? needsLocalName(main, ingress) : main.length === 0;
 

@@ -21,7 +21,7 @@ interface ChangeEnd {
   /** `done`: it has stored its release. */
   readonly state: 'done' | 'failed' | 'cancelled';
   readonly problem?: string;
-  /** A stop or a removal of the application has cancelled it. Nobody has rejected its files. */
+  /** It was cancelled by a stop or a removal of the application, so it may be repeated. */
   readonly isPostponed?: true;
 }
 

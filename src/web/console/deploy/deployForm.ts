@@ -128,7 +128,7 @@ function PlanCard({ plan, isFollowing, isCurrent, isBusy, onDeploy }: PlanProps)
     undefined,
     !isValid && h('p', { class: 'bad', role: 'alert' }, 'This cannot be deployed yet.'),
     commit && h('p', {}, commitText(commit)),
-    commit && note('The branch is followed: any later commit is deployed too, and shows no plan first.'),
+    commit && note('Each new commit of this branch is deployed automatically, without a plan.'),
     block('Text of the plan', text),
     deployKey && [
       h('p', {}, 'The repository must accept this deploy key for reading:'),
