@@ -37,8 +37,11 @@ function isOverruled(attempt: Attempt, app: App | undefined): boolean {
   return isRolledBack || deployedSince(attempt, app).length > 0;
 }
 
-function deployedSince({ afterRelease }: Attempt, app: App | undefined): App['releases'] {
-  return app?.releases.filter(({ number, cause }) => number > afterRelease && cause === 'deployment') ?? [];
+/** After a removal the numbers begin at 1 again, so the time counts too. */
+function deployedSince({ afterRelease, afterReleaseMs }: Attempt, app: App | undefined): App['releases'] {
+  const later = app?.releases.filter(({ number, atMs }) => number > afterRelease || atMs > afterReleaseMs) ?? [];
+
+  return later.filter(({ cause }) => cause === 'deployment');
 }
 
 function interruptionsOf({ tries, problem }: Attempt): string {

@@ -12,8 +12,9 @@ export interface Attempt extends CommitDeployment {
   readonly turn: string;
   /** Counts from 1. A try that is interrupted is followed by another. */
   readonly tries: number;
-  /** The number of the newest release, and the beginning of the last rollout, when it began. */
+  /** The number and the time of the newest release, and the beginning of the last rollout, when it began. */
   readonly afterRelease: number;
+  readonly afterReleaseMs: number;
   readonly afterRolloutMs: number | undefined;
   /** The hash of the deployed folder. Missing for the top of the repository, where each commit counts. */
   readonly tree?: string | undefined;

@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { newApp } from '../app.ts';
+import { removed } from '../removal.ts';
 import { attemptTriesMax } from './limits.ts';
 import { targetsOf, withAttempt } from './source.ts';
 import { dueTargetsOf, holdOf, settledSource, withCheck, withNextTry } from './sourceRules.ts';
@@ -13,6 +14,7 @@ class World {
   apps = new Map();
   turns = new Map();
   commits = 0;
+  nowMs = 0;
   #dueTargetsOf;
 
   constructor(dueOf = dueTargetsOf) {
@@ -68,12 +70,26 @@ class World {
       const { turn, commit } = attempts.at(-1) ?? {};
       if (this.turns.get(turn)?.kind !== 'running') continue;
 
-      const app = this.apps.get(name) ?? { ...newApp(name), expiresMs: name === 'shop' ? undefined : 1 };
-      const number = app.releases.length + 1;
-      const releases = [...app.releases, { number, commit, cause: 'deployment', wasLive: false }];
-      this.apps.set(name, { ...app, releases, rollout: { to: number, phase: 'first', beganMs: number, reason: '' } });
+      this.deploy(name, commit);
       this.turns.set(turn, { kind: 'lost' });
     }
+  }
+
+  deploy(name, commit) {
+    const app = this.apps.get(name) ?? { ...newApp(name), expiresMs: name === 'shop' ? undefined : 1 };
+    const number = app.releases.length + 1;
+    const atMs = ++this.nowMs;
+
+    const releases = [...app.releases, { number, atMs, commit, cause: 'deployment', wasLive: false }];
+    this.apps.set(name, { ...app, releases, rollout: { to: number, phase: 'first', beganMs: atMs, reason: '' } });
+  }
+
+  remove() {
+    const { turn } = this.last;
+    if (this.turns.get(turn).kind === 'running')
+      this.turns.set(turn, { kind: 'cancelled', problem: 'shop was removed', isPostponed: true });
+
+    this.apps.set('shop', removed(this.apps.get('shop'), 'user a', this.nowMs));
   }
 
   endRollouts(phase = 'live') {
@@ -308,4 +324,16 @@ test.each([
   setStopped(false);
   world.settle();
   expect(world.liveCommitOf()).toBe(live);
+});
+
+test('SOURCE-2: a build that a removal has cancelled does not replace a later deployment by hand', () => {
+  const world = worldWithTwoReleases();
+  world.push();
+  world.pass();
+  world.remove();
+  world.pass();
+
+  world.deploy('shop', { hash: 'own' });
+  world.settle();
+  expect(world.liveCommitOf()).toBe('own');
 });

@@ -134,9 +134,11 @@ export function withNextTry(
   { app: name }: Target,
   { app, turn, nowMs }: { readonly app: App | undefined; readonly turn: string; readonly nowMs: number },
 ): Source {
+  const releases = app?.releases ?? [];
   const start = {
     turn,
-    afterRelease: Math.max(0, ...(app?.releases ?? []).map(({ number }) => number)),
+    afterRelease: Math.max(0, ...releases.map(({ number }) => number)),
+    afterReleaseMs: Math.max(0, ...releases.map(({ atMs }) => atMs)),
     afterRolloutMs: app?.rollout?.beganMs,
   };
   let { count } = source;
