@@ -84,6 +84,8 @@ export interface Source {
   readonly pulls: readonly PullTarget[];
   /** Its application has had a release, so the lack of one means that it was removed. */
   readonly hasReleased?: true | undefined;
+  /** Its application has had a record, for example with secrets. A removal before that one does not count. */
+  readonly hasExisted?: true | undefined;
   /** SOURCE-9: it comes from a backup, whose system may still run. Nothing is fetched or reported. */
   readonly isPaused?: true | undefined;
   /** It is no longer followed. The record stays until its previews are gone, and its commits have their statuses. */
@@ -116,5 +118,5 @@ export function withAttempt(source: Source, number: number, change: (attempt: At
 
 /** Returns a source of a backup as it is restored. Backups have no previews. */
 export function restoredSource(source: Source): Source {
-  return { ...source, pulls: [], isPaused: true };
+  return { ...source, pulls: [], isPaused: true, hasExisted: undefined };
 }

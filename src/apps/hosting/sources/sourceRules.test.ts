@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { newApp } from '../app.ts';
-import { removed } from '../removal.ts';
+import { broughtBack, removed } from '../removal.ts';
 import { attemptTriesMax } from './limits.ts';
 import { targetsOf, withAttempt } from './source.ts';
 import { dueTargetsOf, holdOf, settledSource, withCheck, withNextTry } from './sourceRules.ts';
@@ -94,7 +94,7 @@ class World {
 
   endRollouts(phase = 'live') {
     for (const [name, app] of this.apps) {
-      if (app.rollout.phase !== 'first') continue;
+      if (app.rollout?.phase !== 'first') continue;
 
       const live = phase === 'live' ? app.rollout.to : app.live;
       const releases = app.releases.map((one) => (one.number === live ? { ...one, wasLive: true } : one));
@@ -336,4 +336,39 @@ test('SOURCE-2: a build that a removal has cancelled does not replace a later de
   world.deploy('shop', { hash: 'own' });
   world.settle();
   expect(world.liveCommitOf()).toBe('own');
+});
+
+test.each([
+  ['during its first build', () => undefined],
+  [
+    'after its first build has failed',
+    (world) => {
+      world.killPeer();
+      world.source = withAttempt(world.source, 1, (attempt) => ({ ...attempt, state: 'failed' }));
+      world.pass();
+    },
+  ],
+])('SOURCE-3: an application that is removed %s stays away until it is restored', (_name, before) => {
+  const world = new World();
+  world.pass();
+  world.apps.set('shop', newApp('shop'));
+  before(world);
+
+  world.remove();
+  world.settle();
+  world.push();
+  world.settle();
+  expect(holdOf(world.source, world.states)).toBe('shop is removed');
+
+  world.apps.set('shop', broughtBack(world.apps.get('shop'), 0));
+  world.settle();
+  expect(world.liveCommitOf()).toBe('c1');
+});
+
+test('a branch that is followed after a removal is deployed', () => {
+  const world = new World();
+  world.apps.set('shop', removed(newApp('shop'), 'user a', 0));
+  world.settle();
+
+  expect(world.liveCommitOf()).toBe('c0');
 });

@@ -1,6 +1,7 @@
 /** The rules of the loop that compares a branch, and the open pull requests, with what was deployed. */
 import { isDeploying, lastRealOf, shortHashOf } from '../../../management/httpApi/index.ts';
 import { type App, releaseOf } from '../app.ts';
+import { removalOf } from '../removal.ts';
 import { settledAttempt, type TurnState } from './attemptOutcome.ts';
 import { branchAttemptsKept, previewAttemptsKept } from './limits.ts';
 import {
@@ -52,10 +53,24 @@ export function settledSource(source: Source, states: TargetStates): Source {
     ? { ...source.options, domains: undefined, dropsVariables: undefined }
     : source.options;
 
-  const wantsPreviews = Boolean(source.previewsMax) && !source.isEnding && !isRemoved(source, states);
+  // Only an application that exists can be stopped or removed, also if no pass has seen it.
+  const isNewlyPostponed = settled.main.attempts.at(-1)?.isPostponed && !source.main.attempts.at(-1)?.isPostponed;
+  const noted: Source = {
+    ...settled,
+    ...(hasReleases(source, states) && { hasReleased: true }),
+    ...((exists(source, states) || isNewlyPostponed) && { hasExisted: true }),
+  };
+
+  const wantsPreviews = Boolean(source.previewsMax) && !source.isEnding && !isRemoved(noted, states);
   const pulls = wantsPreviews ? settled.pulls : settled.pulls.map(closed);
 
-  return { ...settled, options, pulls, ...(hasReleases(source, states) && { hasReleased: true }) };
+  return { ...noted, options, pulls };
+}
+
+function exists({ main }: Source, states: TargetStates): boolean {
+  const { app } = states.get(main.app)!;
+
+  return app !== undefined && removalOf(app) === undefined;
 }
 
 function hasReleases({ main }: Source, states: TargetStates): boolean {
@@ -72,7 +87,9 @@ function closed(pull: PullTarget): PullTarget {
 
 /** SOURCE-3: a push never brings a removed application back. */
 export function isRemoved(source: Source, states: TargetStates): boolean {
-  return source.hasReleased === true && !hasReleases(source, states);
+  if (source.hasReleased) return !hasReleases(source, states);
+
+  return source.hasExisted === true && !exists(source, states);
 }
 
 /**
