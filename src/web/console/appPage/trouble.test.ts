@@ -49,12 +49,16 @@ test('a live release that fails goes back to the one before it', () => {
   });
 });
 
-test('a release that fails after a rollback offers its own data, and no older release', () => {
+test.each([
+  ['a rollback offers its own data, and no older release', [{ number: 3 }], [undefined, { release: 2 }]],
+  ['a restore within it goes back to the one before it', [], [1, { release: 1 }]],
+])('a release that fails after %s', (_name, later, expected) => {
   const instances = [{ id: 'web.1', peer: 'a', release: 2, state: 'failing', problem: 'exit code 5' }];
+  const lists = { instances, releases: [...releases, ...later] };
 
-  const { rollbackTo, restoreTo } = troubleOf(shop({ to: 2, phase: 'live', rolledBackBy: 'ann' }, { instances }));
+  const { rollbackTo, restoreTo } = troubleOf(shop({ to: 2, phase: 'live', rolledBackBy: 'ann' }, lists));
 
-  expect([rollbackTo, restoreTo]).toEqual([undefined, { release: 2 }]);
+  expect([rollbackTo, restoreTo]).toEqual(expected);
 });
 
 test('a release is not blamed while another instance of the service works', () => {
