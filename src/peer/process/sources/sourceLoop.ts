@@ -152,16 +152,23 @@ export class SourceLoop {
 
   /** It reads the source itself, because an earlier report may have ended since the pass read it. */
   async #report(records: RecordStore, name: string, schedule: CheckSchedule): Promise<void> {
-    const { forges, urlOf } = this.#init;
     const found = await records.get(sources.at(name));
     const source = found.ok ? found.value : undefined;
     if (source === undefined) return;
 
-    const forge = forges.of(source);
-    const problem = forge ? await sendReports(source, { records, forge, urlOf }) : 'its token cannot be opened';
+    const problem = await this.#send(records, source);
 
     schedule.onReport(problem, performance.now());
     await this.#storeProblem(records, name, schedule);
+  }
+
+  /** Returns the problem. The token may have been removed since an earlier report failed. */
+  async #send(records: RecordStore, source: Source): Promise<string | undefined> {
+    const { forges, urlOf } = this.#init;
+    if (source.api === undefined) return undefined;
+
+    const forge = forges.of(source);
+    return forge ? sendReports(source, { records, forge, urlOf }) : 'its token cannot be opened';
   }
 
   async #storeProblem(records: RecordStore, name: string, { problem }: CheckSchedule): Promise<void> {
