@@ -26,7 +26,10 @@ beforeAll(async () => {
 }, testMsMax);
 
 test('a failing init script fails the deployment, and the next one begins with an empty database', async () => {
-  await expect(deploy({ 'init/3.sql': 'select from missing' })).rejects.toThrow('"missing" does not exist');
+  const script = 'psql --username="$POSTGRES_USER" --command="select from $POSTGRES_PASSWORD" orders';
+  await expect(deploy({ '.env': 'PASSWORD=not_for_readers', 'init/3.sh': script })).rejects.toThrow(
+    '"***" does not exist',
+  );
 
   const output = await deploy();
   expect(output).toContain('db runs as managed PostgreSQL 17 from its image');

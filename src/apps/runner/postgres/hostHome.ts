@@ -40,6 +40,7 @@ const asNobody: HostOptions = { isNobody: true };
 /** A database that runs the programs of its machine, in a jail or as a user of its own. */
 export class HostHome extends PostgresHome {
   readonly uid: number | undefined;
+  readonly secretValues = [];
   readonly #owner: Owner;
   readonly #programs: string;
   readonly #memoryBytes: number;

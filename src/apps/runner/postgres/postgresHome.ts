@@ -68,6 +68,8 @@ export abstract class PostgresHome {
   abstract readonly uid: number | undefined;
   /** The value of `PGHOST` with which its programs reach its server. */
   abstract readonly socketFolder: string;
+  /** The secrets that its server gets, and that no report may show. */
+  abstract readonly secretValues: readonly string[];
 
   constructor(parts: DatabaseParts, record: Database, scratch: Scratch | undefined) {
     this.parts = parts;

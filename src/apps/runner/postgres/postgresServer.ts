@@ -57,7 +57,9 @@ export class PostgresServer {
     };
 
     this.#group = await this.home.startServer(this.directory, this.#fixed, this.home.printTo({ append }));
-    this.ended = this.#group.ended.then(({ text }) => void (this.ending = this.#tail.explain(text)));
+    this.ended = this.#group.ended.then(({ text }) => {
+      this.ending = this.#tail.explain(text, this.home.secretValues);
+    });
   }
 
   /** Changes the settings of the running server. They take effect a moment later. */

@@ -41,6 +41,10 @@ export class ImageHome extends PostgresHome {
     this.#isScratch = scratch !== undefined;
   }
 
+  get secretValues(): readonly string[] {
+    return this.image.secretValues;
+  }
+
   get isOutdated(): boolean {
     return this.parts.images.hasSuccessor(this.record, this.image);
   }
@@ -117,7 +121,8 @@ export class ImageHome extends PostgresHome {
       const ports = await portsOfServer(group, signal);
       if (ports.length === 0) {
         const { code, text } = await group.ended;
-        throw new Error(code === 0 ? exitInScript : `its entry point ended with ${tail.explain(text)}`);
+        const ending = tail.explain(text, this.secretValues);
+        throw new Error(code === 0 ? exitInScript : `its entry point ended with ${ending}`);
       }
 
       await group.end(shutdownMsMax);

@@ -29,6 +29,8 @@ export interface ServerImage {
   /** The owner of the data, as the machine sees it. */
   readonly uid: number;
   readonly variables: Readonly<Record<string, string>>;
+  /** The values that no report may show. */
+  readonly secretValues: readonly string[];
   /** The words after the entry point. */
   readonly command: readonly string[];
   /** The caller ends the group, also after its program has exited. */

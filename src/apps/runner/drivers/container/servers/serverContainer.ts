@@ -28,6 +28,7 @@ export interface ServerDefinition {
   readonly service: string;
   readonly settings: Container;
   readonly variables: Variables;
+  readonly secretValues: ServerImage['secretValues'];
   readonly memoryLimitBytes?: number | undefined;
   /** Returns the folder of its release; missing if it has no mounts. */
   readonly openRelease?: () => Promise<string>;
@@ -42,6 +43,7 @@ export class ServerContainer implements ServerImage {
   readonly build: ServerImage['build'];
   readonly uid: number;
   readonly variables: ServerImage['variables'];
+  readonly secretValues: ServerImage['secretValues'];
   readonly command: readonly string[];
   readonly #host: ServerHost;
   readonly #definition: ServerDefinition;
@@ -64,6 +66,7 @@ export class ServerContainer implements ServerImage {
     this.build = settings.image!.postgres;
     this.uid = containerRoot + this.#owner.uid;
     this.variables = { ...imageVariables(config), ...variables.environment };
+    this.secretValues = definition.secretValues;
     this.command = settings.command?.length ? settings.command.map(variables.expand) : (config.Cmd ?? []);
   }
 

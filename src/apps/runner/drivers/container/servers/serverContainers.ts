@@ -11,7 +11,13 @@ import {
   tryImage,
   unfitImage,
 } from '../../../postgres/index.ts';
-import { type ContainerTask, type InstanceTask, isContainerTask, type PlacedTask } from '../../../workload/index.ts';
+import {
+  type ContainerTask,
+  type InstanceTask,
+  isContainerTask,
+  type PlacedTask,
+  secretValuesOf,
+} from '../../../workload/index.ts';
 import { containerVariables } from '../containerProcess.ts';
 import type { UnpackedImage } from '../images/unpackedImage.ts';
 import { serverTaskMsMax } from '../limits.ts';
@@ -107,7 +113,7 @@ export class ServerContainers implements ServerImages {
     const settings = { source, image: pinned, mounts: [] };
     const variables = { environment: {}, expand: (text: string) => text };
 
-    const definition = { key: pinned.digest, app, service: 'trial', settings, variables };
+    const definition = { key: pinned.digest, app, service: 'trial', settings, variables, secretValues: [] };
     const server = attempt(() => new ServerContainer(this.#host, definition, image));
 
     return server ? tryImage(this.#host, server, serverCommand, signal) : unfitImage('its image has no user postgres');
@@ -119,11 +125,12 @@ export class ServerContainers implements ServerImages {
     const { key, task } = server;
     const { app, service, container: settings, memoryLimitBytes } = task;
     const variables = containerVariables(task, new Map());
+    const secretValues = secretValuesOf(task, new Map());
     const openRelease = () => this.#host.openRelease(server.task);
 
     const opened = new ServerContainer(
       this.#host,
-      { key, app, service, settings, variables, memoryLimitBytes, openRelease },
+      { key, app, service, settings, variables, secretValues, memoryLimitBytes, openRelease },
       image,
     );
     server.image = 'open';
