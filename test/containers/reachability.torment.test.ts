@@ -1,7 +1,7 @@
 import { beforeAll, expect, test, vi } from 'vitest';
 import { startWithImages } from '../fixtures/containers/containerBed.ts';
 import { certify, visit } from '../fixtures/containers/https.ts';
-import { deployFiles, reportOf, runIn, shellOf, writeFiles } from '../fixtures/containers/projects.ts';
+import { deployFiles, reportOf, runIn, shellOf, writeFiles, writeFiles } from '../fixtures/containers/projects.ts';
 import type { Registry } from '../fixtures/containers/registry.ts';
 import { pause } from '../fixtures/peers/processes.ts';
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
@@ -165,6 +165,17 @@ test('a health check runs in the shell of its image', async () => {
   expect(await deploy('bash', `worker: { image: debian, command: [sleep, 1h], init: true, ${check} }`)).toContain(
     'is live',
   );
+});
+
+test('the reason of a failed health check has no secret', async () => {
+  const check = 'healthcheck: { test: "echo Error: $$KEY is wrong >&2; false" }, x-selfman: { start_timeout: 10s }';
+  writeFiles(bed.first.home, { key: 'not-for-readers' });
+  await selfman('secrets set leaky KEY < key');
+
+  await expect(
+    deploy('leaky', `worker: { image: busybox, environment: [KEY], stop_grace_period: 1s, ${check} }`),
+  ).rejects.toThrow('Error: *** is wrong');
+  expect(JSON.stringify(await reportOf(bed.first, 'leaky'))).not.toContain('not-for-readers');
 });
 
 test('a container in maintenance keeps getting its requests', async () => {
