@@ -8,7 +8,7 @@ import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { Gitea, Repository } from '../fixtures/testBed/gitea.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
-import { addWebhook, follow, sourceOf, untilDeployed, untilStatus } from './followedSystem.ts';
+import { addWebhook, follow, siteOf, sourceOf, untilDeployed, untilStatus } from './followedSystem.ts';
 
 vi.setConfig({ testTimeout: testMsMax, hookTimeout: testMsMax });
 
@@ -75,13 +75,28 @@ test('a pull request gets a preview without the secrets of production, and leave
   await untilStatus(shop, await shop.push({ 'page/text': 'darker' }), 'success');
   expect(await shellOf(first, app, 'cat /page/text /data/note')).toBe('darkerkept');
 
+  // A withdrawn value is removed once, so an operator can set it.
+  const paymentsAfterPush = async (): Promise<string> => {
+    await untilStatus(shop, await shop.push({}), 'success');
+    return shellOf(first, app, 'echo $PAYMENTS');
+  };
+
+  writeFiles(first.home, { 'preview.env': 'OTHER=1' });
+  await follow(first, `shop ${shop.url} --previews 1 --preview-env preview.env`);
+  expect(await paymentsAfterPush()).toBe('none');
+
+  writeFiles(first.home, { own: 'own' });
+  await first.selfman(`secrets set ${app} PAYMENTS < own`, commandMsMax);
+  expect(await paymentsAfterPush()).toBe('own');
+
   await eventually(async () => expect(await first.run('ls a/history')).toContain(app));
 
   const blue = await openPull(shop, 'blue', {
     'compose.pr.yaml': 'services: { web: { x-selfman: { domains: [shop.apps.example.org] } } }',
   });
   await eventually(async () => expect((await sourceOf(first, 'shop')).pullRequests).toHaveLength(2));
-  console.log(await first.selfman('git status shop'));
+  expect((await sourceOf(first, 'shop')).pullRequests).toMatchObject([{ hasPlace: false }, { hasPlace: true }]);
+  await expect(first.selfman(`git deploy shop --pull ${blue.number}`)).rejects.toThrow('--previews 2');
   expect(await appNames()).toEqual(['shop', app]);
 
   await shop.api(`PATCH /pulls/${red.number}`, { state: 'closed' });
@@ -121,6 +136,24 @@ test('a pull request gets a preview without the secrets of production, and leave
     expect(await appNames()).toEqual(['shop']);
     expect(await first.selfman('git status')).toContain('No application follows');
   }, commandMsMax);
+});
+
+test('the warning about a refused report ends with its pull request', async () => {
+  const site = await gitea.createRepository('team', 'site');
+  const hash = await site.push(siteOf('main'));
+  await follow(first, `site ${site.url} --previews 1`, gitea.tokenOf('team'));
+  await untilStatus(site, hash, 'success');
+
+  await site.api('PUT /collaborators/stranger', { permission: 'read' });
+  await follow(first, `site ${site.url} --previews 1`, gitea.tokenOf('stranger'));
+  await addWebhook(first, 'site', site);
+
+  const problemOf = async () => (await sourceOf(first, 'site')).problem;
+  const { number } = await openPull(site, 'green');
+  await eventually(async () => expect(await problemOf()).toContain('was not set'), commandMsMax);
+
+  await site.api(`PATCH /pulls/${number}`, { state: 'closed' });
+  await eventually(async () => expect(await problemOf()).toBeUndefined(), commandMsMax);
 });
 
 test('a repository gets no variable and no file of the peer', async () => {
