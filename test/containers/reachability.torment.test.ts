@@ -1,7 +1,7 @@
 import { beforeAll, expect, test, vi } from 'vitest';
 import { startWithImages } from '../fixtures/containers/containerBed.ts';
 import { certify, visit } from '../fixtures/containers/https.ts';
-import { deployFiles, reportOf, runIn, shellOf, writeFiles, writeFiles } from '../fixtures/containers/projects.ts';
+import { deployFiles, reportOf, runIn, shellOf, writeFiles } from '../fixtures/containers/projects.ts';
 import type { Registry } from '../fixtures/containers/registry.ts';
 import { pause } from '../fixtures/peers/processes.ts';
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
