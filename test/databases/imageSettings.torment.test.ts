@@ -100,7 +100,7 @@ test('a wrong setting and another major version are refused, and a changed init 
   await registry.push(await testImage('postgres'), 'postgres:15');
 
   await expect(deployWith('work_mem', 'work_memory')).rejects.toThrow('unrecognized configuration parameter');
-  await expect(deployWith('pgvector/pgvector:pg17', 'postgres:15')).rejects.toThrow('use a tag of version 17');
+  await expect(deployWith('pgvector/pgvector:pg17', 'postgres:15')).rejects.toThrow('Name version 17');
   await expect(deployWith('fsync=off', 'wal_level=logical')).rejects.toThrow('begins empty');
   await deploy({ 'init/3.sql': 'drop table items' });
 
