@@ -32,7 +32,7 @@ test('with two copies the primary goes on alone, and its standby takes over only
   await apps.system.start(witness);
   vi.unstubAllEnvs();
   // The runner of c may not have reported yet, which the warning then says.
-  expect(await apps.deployFiles(databaseApp)).toMatch(/PostgreSQL (13 or later is missing|is) on c\./);
+  expect(await apps.deployFiles(databaseApp)).toMatch(/PostgreSQL (13 or later is missing|is) on c[.,]/);
   const { primary, standby } = await apps.data();
   const url = await apps.urlAt(witness);
   const writers = await Writers.start(url);
