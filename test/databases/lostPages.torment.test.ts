@@ -1,7 +1,8 @@
-import { rmSync, statSync, truncateSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
-import { pageCheckMs } from '../../src/apps/runner/postgres/limits.ts';
+import { pageCheckMs, pageRecheckMs } from '../../src/apps/runner/postgres/limits.ts';
 import { addOrders, countOrders, DatabaseSystem } from './databaseSystem.ts';
 
 const churn = `drop table if exists passing; create table passing as select generate_series(1, 5000);
@@ -36,6 +37,10 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and su
   const fileOn = (peer) => join(directories(peer)[0], path);
   const log = () => apps.selfman(['logs', 'shop.db', '--lines', '1000']);
 
+  // A copy may have the file of a dropped table, which the others lack.
+  const addOrphan = (peer, name) => copyFileSync(fileOn(peer), join(dirname(fileOn(peer)), name));
+  addOrphan(primary, '999998');
+
   // Other files come and go meanwhile.
   const untilCopied = (peer) =>
     expect
@@ -64,6 +69,10 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and su
   expect(await apps.selfman(['status']).catch(String)).not.toContain('has lost pages');
 
   await apps.untilWhole();
+  for (const peer of [primary, standby]) addOrphan(peer, '999999');
+  await pause(pageCheckMs + 2 * pageRecheckMs);
+  expect((await apps.data()).lostPages).toBeUndefined();
+
   rmSync(fileOn(third));
   await status().toContain(`has lost pages of its file ${path} on ${third}`);
 

@@ -1,6 +1,7 @@
 import type { Client } from 'pg';
 import { withPrimarySession } from './backup/primarySession.ts';
 import { pageCheckMs, pageRecheckMs, sampledPagesMax, sampledPagesPerFile } from './limits.ts';
+import { withoutOrphans } from './orphanedFiles.ts';
 import type { DatabaseParts } from './postgresHome.ts';
 import type { PostgresServer } from './postgresServer.ts';
 
@@ -127,7 +128,12 @@ export class LostPages {
 
     const lost = rows.filter(({ header, isBlank }) => isChangedBy(header, BigInt(isBlank ? written : replayed)));
     const ofPrimary = await standby.withSession(standby.maintenance, (client) => findLostBy(primary, client));
-    return { own: lost.map(({ path }) => path), ofPrimary };
+    const own = lost.map(({ path }) => path);
+
+    return {
+      own: await withoutOrphans(standby, own),
+      ofPrimary: ofPrimary && (await withoutOrphans(standby, ofPrimary)),
+    };
   }
 }
 
