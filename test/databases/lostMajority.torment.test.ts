@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually, expectNotes, untilCopiesFollow } from '../fixtures/testBed/dataChecks.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
-import { deployNotes } from '../fixtures/testBed/systemCheck.ts';
+import { deployNotes, expectOnAllCopies } from '../fixtures/testBed/systemCheck.ts';
 
 const waitMsMax = 300_000;
 
@@ -33,13 +33,16 @@ test('an application with a database and a volume continues on the last of three
   const bed = bedForTest({ machines: 5 });
   await bed.startSystem(undefined, 3);
   await deployNotes(bed);
-  await eventually(() => bed.first.request('notes', '/notes', 'first-note'));
+
+  // A copy that has the second note also has the journal of the first one.
+  for (const note of ['first-note', 'second-note'])
+    await eventually(() => bed.first.request('notes', '/notes/synced', note));
 
   // The worst case: the survivor is neither a primary nor a synchronous standby of the database.
   const database = (await untilCopiesFollow(bed.first)).find(({ kind }) => kind === 'database')!;
   const lost = [database.primary, database.standby].map((name) => bed.machine(name));
   const survivor = bed.machines.find((machine) => !lost.includes(machine))!;
-  await eventually(() => survivor.run('grep -rqF first-note a/stores/notes.db*'));
+  await expectOnAllCopies(bed, 'second-note');
 
   await Promise.all(lost.map((machine) => machine.powerOff()));
   await recoverCells(survivor);
