@@ -88,13 +88,14 @@ export class Cluster {
    */
   async ailment() {
     const reports = await Promise.all(this.peers.map(async (peer) => [peer.name, await peer.status()]));
-    const members = Math.min(3, this.peers.length);
     for (const [name, report] of reports) {
       if (report === undefined) return `${name} does not answer`;
       const away = report.peers.find(({ status }) => status !== 'alive' && status !== 'left' && status !== 'dead');
       if (away !== undefined) return `to ${name}, ${away.name} is ${away.status}`;
       for (const cell of report.cells) {
         const what = `${name} sees cell ${cell.cell} (${cell.from} ..) of ${cell.members} led by ${cell.leader || 'nobody'}`;
+        // The autopilot adds copies after many failures.
+        const members = Math.min(cell.replicas, this.peers.length);
         if (cell.members.length !== members || cell.leader === '') return what;
         if (cell.repairs.length > 0) return `${what}: ${cell.repairs.join(', ')}`;
       }
