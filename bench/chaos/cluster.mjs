@@ -94,7 +94,7 @@ export class Cluster {
       if (away !== undefined) return `to ${name}, ${away.name} is ${away.status}`;
       for (const cell of report.cells) {
         const what = `${name} sees cell ${cell.cell} (${cell.from} ..) of ${cell.members} led by ${cell.leader || 'nobody'}`;
-        // The autopilot adds copies after many failures.
+        // With five peers or more, the autopilot chooses five copies.
         const members = Math.min(cell.replicas, this.peers.length);
         if (cell.members.length !== members || cell.leader === '') return what;
         if (cell.repairs.length > 0) return `${what}: ${cell.repairs.join(', ')}`;
