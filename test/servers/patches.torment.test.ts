@@ -24,7 +24,7 @@ test('three servers install an update and reboot in turn under load, and alert n
   await publishUpdate(mirror, 'libxml2');
   await laptop.on('a', 'apt-get update');
   await eventually(async () => expect(await conditionsAt(laptop)).toContain('updates/a'));
-  expect(await laptop.run('selfman machine list')).toMatch(/^a +Debian 13 +24\S+ +1 \(1 for security\) +no /m);
+  expect(await laptop.run('selfman machine list')).toMatch(/^a +Debian 13 +26\S+ +1 \(1 for security\) +no /m);
   await laptop.run('selfman status --wait');
 
   const load = new Load({ clients: bed.clients, machines: names.map(server) }, 'ledger', { isPatient: true });
