@@ -188,6 +188,17 @@ test('a push brings no removed application back, and changes none that is no lon
   await expectServed('nine');
 });
 
+test('a new token brings no application back that was removed before its first release', async () => {
+  const early = await gitea.createRepository('team', 'early');
+  await early.push(siteOf('one', 'false'));
+  await first.selfman('secrets set early KEY < /etc/hostname');
+  await expect(follow(first, `early ${early.url}`, gitea.tokenOf('team'))).rejects.toThrow('build');
+
+  await first.selfman('apps remove early');
+  await follow(first, 'early', gitea.tokenOf('team'));
+  expect(await sourceOf(first, 'early')).toMatchObject({ hold: 'early is removed' });
+});
+
 test('SSH gets a deploy key, and a folder skips the commits of others', async () => {
   const all = await gitea.createRepository('team', 'all');
   const inFolder = (text: string) =>

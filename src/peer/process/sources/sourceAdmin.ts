@@ -121,6 +121,7 @@ export class SourceAdmin {
       main: { app, branch, head, isRequested, attempts },
       pulls: (former?.pulls ?? []).map((pull) => (known === undefined ? abandoned(pull) : pull)),
       hasReleased: kept?.hasReleased,
+      hasExisted: kept?.hasExisted,
     };
   }
 
