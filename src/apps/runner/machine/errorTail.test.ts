@@ -54,3 +54,10 @@ test('the reason has no secret, and no password of a URL', () => {
     'exit code 1, Error: *** is refused at postgres://shop:***@127.0.0.1:5432/shop',
   );
 });
+
+test('the reason has no secret in lower case', () => {
+  const tail = new ErrorTail();
+  tail.append(Buffer.from('ERROR:  column "not_for_readers" does not exist\n'));
+
+  expect(tail.explain('exit code 3', ['Not_For_Readers'])).toBe('exit code 3, ERROR:  column "***" does not exist');
+});

@@ -57,7 +57,9 @@ export class ErrorTail {
 /** Also hides the password in each URL, such as that of a database. */
 function withoutSecrets(line: string, values: readonly string[]): string {
   const texts = values.flatMap((value) => value.split(/[\r\n]/)).map((text) => text.trim());
-  const longestFirst = texts.filter(({ length }) => length >= hiddenLengthMin).sort((a, b) => b.length - a.length);
+  // PostgreSQL prints a value without quotes in lower case, as an unknown name.
+  const forms = texts.flatMap((text) => [text, text.toLowerCase()]);
+  const longestFirst = forms.filter(({ length }) => length >= hiddenLengthMin).sort((a, b) => b.length - a.length);
   const hidden = longestFirst.reduce((rest, text) => rest.replaceAll(text, '***'), line);
 
   return hidden.replace(/(:\/\/[^\s/:@]*:)[^\s/@]+@/g, '$1***@');
