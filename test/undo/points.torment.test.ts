@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { beforeAll, expect, test, vi } from 'vitest';
 import { pointContract } from '../contract/points.ts';
 import { setUpBackups } from '../fixtures/containers/containerBed.ts';
-import { deployFiles } from '../fixtures/containers/projects.ts';
+import { deployFiles, reportOf } from '../fixtures/containers/projects.ts';
 import { pause } from '../fixtures/peers/processes.ts';
 import { sized } from '../fixtures/size.ts';
 import { bedForFile, testMsMax } from '../fixtures/testBed/bedForTest.ts';
@@ -83,6 +83,7 @@ test('rollback --with-data brings back the secrets and the data, and its undo th
   const [, undo] = /To undo this restore: selfman (.*)/.exec(output);
   expect(output).not.toContain('keeps its present data');
   expect(await ask('/stop')).toEqual(before);
+  expect((await reportOf(bed.first, 'shop')).rollout).not.toHaveProperty('isDataOnly');
 
   await selfman(undo);
   expect(await ask('/stop')).toEqual(after);
@@ -95,6 +96,7 @@ test('a restore to a time takes the database and the store to the last backup of
 
   expect(await selfman('apps restore shop --at 1s')).toContain('The backups of shop.web reach no later');
   expect(await ask('/stop')).toEqual(saved);
+  expect((await reportOf(bed.first, 'shop')).rollout).toMatchObject({ isDataOnly: true });
 });
 
 test('a restore under another name gets all three parts of a point, and leaves the original alone', async () => {

@@ -84,6 +84,8 @@ export interface Rollout {
   readonly includes?: readonly number[] | undefined;
   /** The requester, if it is a rollback. */
   readonly rolledBackBy?: string;
+  /** It is a restore of only the data: the same release was live before. */
+  readonly isDataOnly?: true;
   /** The live release that the system has taken back by this rollout. */
   readonly undone?: { readonly release: number; readonly reason: string };
   /** In the phase `failing`: its prepare command has not succeeded. */

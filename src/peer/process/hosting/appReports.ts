@@ -141,6 +141,7 @@ function rolloutReport(app: App, rollout: Rollout): NonNullable<AppReport['rollo
     tookMs: tookMs(rollout),
     reason,
     ...(undone && { undone }),
+    ...(rollout.isDataOnly && { isDataOnly: true }),
     ...(isUnprepared(rollout) && { isUnprepared: true }),
     ...(guard?.notes?.length && { notes: guard.notes }),
     ...(guard?.isExclusive && { isUpdate: true }),

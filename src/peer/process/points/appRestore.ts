@@ -262,6 +262,7 @@ async function switchRelease(
     beganMs: nowMs,
     reason: '',
     rolledBackBy: by,
+    ...(plan.release === app.live && ({ isDataOnly: true } as const)),
   } as const;
   if (failed === undefined) tx.put(apps.at(app.name), { ...app, live: plan.release, ahead: plan.ahead, rollout });
 

@@ -50,13 +50,14 @@ test('a live release that fails goes back to the one before it', () => {
 });
 
 test.each([
-  ['a rollback offers its own data, and no older release', [{ number: 3 }], [undefined, { release: 2 }]],
-  ['a restore within it goes back to the one before it', [], [1, { release: 1 }]],
-])('a release that fails after %s', (_name, later, expected) => {
+  ['a rollback offers its own data, and no older release', {}, [{ number: 3 }], [undefined, { release: 2 }]],
+  ['a return to it as the newest goes back to the one before it', {}, [], [1, { release: 1 }]],
+  ['a restore within it goes back to the one before it', { isDataOnly: true }, [{ number: 3 }], [1, { release: 1 }]],
+])('a release that fails after %s', (_name, kind, later, expected) => {
   const instances = [{ id: 'web.1', peer: 'a', release: 2, state: 'failing', problem: 'exit code 5' }];
   const lists = { instances, releases: [...releases, ...later] };
 
-  const { rollbackTo, restoreTo } = troubleOf(shop({ to: 2, phase: 'live', rolledBackBy: 'ann' }, lists));
+  const { rollbackTo, restoreTo } = troubleOf(shop({ to: 2, phase: 'live', rolledBackBy: 'ann', ...kind }, lists));
 
   expect([rollbackTo, restoreTo]).toEqual(expected);
 });

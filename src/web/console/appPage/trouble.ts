@@ -75,8 +75,8 @@ function brokenRelease(app: AppReport): Trouble | undefined {
   const trouble = { title: `v${release} does not work`, lines, logPart: failing?.id };
 
   // The release that a rollback has left may have changed the data. The one before this is not what ran last.
-  // A restore within the newest release has left none.
-  if (app.rollout?.rolledBackBy !== undefined && releases.some(({ number }) => number > release))
+  const isRollback = app.rollout?.rolledBackBy !== undefined && !app.rollout.isDataOnly;
+  if (isRollback && releases.some(({ number }) => number > release))
     return { ...trouble, lines: [...lines, 'It came back by a rollback.'], restoreTo: { release } };
 
   const before = predecessorOf(releases, release)?.number;
