@@ -13,7 +13,7 @@ import type { RecordStore } from '../core/recordStore.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import { asClause, deferredIn, recordsCheckMs } from '../repository/index.ts';
 import { ChangeTrials, triedChanges } from './changeTrials.ts';
-import { fingerprintOf, type Inventory, newChecks, partStates, readInventory } from './inventory.ts';
+import { fingerprintOf, type Inventory, newStates, partStates, readInventory } from './inventory.ts';
 import { localStore, localSystem } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
 import { Protection } from './protection.ts';
@@ -143,7 +143,7 @@ export class BackupRounds {
       const others = [dueMs, policyVersion, [...users.value], [...functions.value], followed, authority()];
       const fingerprint = fingerprintOf(inventory.value, others);
       this.#seen = { atMs: performance.now(), dueMs, fingerprint };
-      await this.#storeChecks(inventory.value);
+      await this.#storeStates(inventory.value);
       await this.#countTrials(inventory.value, settings);
       this.#maintain(inventory.value, order, settings);
     }
@@ -165,10 +165,10 @@ export class BackupRounds {
     this.#store.follow([localStore(this.#init, order.dueMs, log)], order);
   }
 
-  async #storeChecks(inventory: Inventory): Promise<void> {
+  async #storeStates(inventory: Inventory): Promise<void> {
     const { repository } = this.#init;
-    const checks = newChecks(inventory, repository.record);
-    if (Object.keys(checks).length > 0) await repository.update(({ parts }) => ({ parts: { ...parts, ...checks } }));
+    const states = newStates(inventory, repository.record);
+    if (Object.keys(states).length > 0) await repository.update(({ parts }) => ({ parts: { ...parts, ...states } }));
   }
 
   async #countTrials(inventory: Inventory, { trialBytes }: BackupPolicy): Promise<void> {

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { AppCluster, web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import { hasFinishedRound } from '../../../management/httpApi/index.ts';
-import { newChecks, partStates } from './inventory.ts';
+import { newStates, partStates } from './inventory.ts';
 
 function inventoryWith(repository) {
   const cluster = new AppCluster('a');
@@ -13,11 +13,20 @@ function inventoryWith(repository) {
 
 test('a folder that has moved keeps its verified backup, but not that of a former repository', () => {
   const verified = { fullMs: 5, check: { atMs: 6, series: '5' } };
-  const parts = newChecks(inventoryWith(verified), { openedMs: 1 });
+  const parts = newStates(inventoryWith(verified), { openedMs: 1 });
 
   expect(partStates(inventoryWith({}), { parts }).at(-1)).toMatchObject(verified);
-  expect(newChecks(inventoryWith(verified), { parts })).toEqual({});
-  expect(newChecks(inventoryWith(verified), { openedMs: 7 })).toEqual({});
+  expect(newStates(inventoryWith(verified), { parts })).toEqual({});
+  expect(newStates(inventoryWith(verified), { openedMs: 7 })).toEqual({});
+});
+
+test('a folder that moves keeps the date of its last backup, also if that has had no test restore', () => {
+  const check = { atMs: 6, series: '5' };
+  const inventory = inventoryWith({ fullMs: 9, round: 2, check });
+  const parts = newStates(inventory, { dueMs: 2, parts: { x: { fullMs: 5, check } } });
+
+  expect(partStates(inventoryWith(undefined), { parts }).at(-1)).toMatchObject({ fullMs: 9, check });
+  expect(newStates(inventory, { dueMs: 2, parts })).toEqual({});
 });
 
 test('only a backup of the round itself finishes it, whatever its date (BACKUP-7)', () => {
@@ -25,7 +34,7 @@ test('only a backup of the round itself finishes it, whatever its date (BACKUP-7
   const part = partStates(inventory, {}).at(-1);
 
   expect([1, 2].map((dueMs) => hasFinishedRound(part, dueMs))).toEqual([true, false]);
-  expect([1, 2].map((dueMs) => Object.keys(newChecks(inventory, { dueMs, openedMs: 7 })))).toEqual([['x'], []]);
+  expect([1, 2].map((dueMs) => Object.keys(newStates(inventory, { dueMs, openedMs: 7 })))).toEqual([['x'], []]);
 });
 
 test('a round does not wait for a test restore that waits for the budget', () => {

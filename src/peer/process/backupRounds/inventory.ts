@@ -60,18 +60,18 @@ function stateOf(reported: RepositoryState | undefined, stored: PartState = {}):
   return { fullMs, savedMs, problem, check, round, bytes, ...(isSpread && { isSpread }) };
 }
 
-/** Returns the new test restores of databases and folders. Stored, they outlast the report of their peer. */
-export function newChecks(inventory: Inventory, record: RepositoryRecord | undefined): Record<string, RepositoryState> {
-  const isNew = ({ data, check, round }: PartReport): boolean => {
-    const known = record?.parts?.[data]?.check;
+/** Returns the new backups and test restores of databases and folders. Stored, they outlast the report of their peer. */
+export function newStates(inventory: Inventory, record: RepositoryRecord | undefined): Record<string, RepositoryState> {
+  const isNew = ({ data, fullMs, check, round }: PartReport): boolean => {
+    const known = record?.parts?.[data];
 
     // Just after a change of the address, reports are still about the former repository.
-    if (round === undefined) return (check?.atMs ?? 0) > (known?.atMs ?? record?.openedMs ?? 0);
-    return round === record?.dueMs && check !== undefined && check.atMs !== known?.atMs;
+    if (round === undefined) return (check?.atMs ?? 0) > (known?.check?.atMs ?? record?.openedMs ?? 0);
+    return round === record?.dueMs && (fullMs !== known?.fullMs || check?.atMs !== known?.check?.atMs);
   };
 
-  const checked = partStates(inventory, record).filter(isNew);
-  return Object.fromEntries(checked.map(({ data, fullMs, check }) => [data, { fullMs, check }]));
+  const changed = partStates(inventory, record).filter(isNew);
+  return Object.fromEntries(changed.map(({ data, fullMs, check }) => [data, { fullMs, check }]));
 }
 
 /**
