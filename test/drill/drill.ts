@@ -27,6 +27,8 @@ export class Drill {
   readonly #signal: AbortSignal;
   /** The end of the last fault or action. */
   #calmSinceMs = 0;
+  /** Those that have ended since the system was last green. */
+  readonly #endedFaults = new Set<Fault>();
 
   constructor(system: System, signal: AbortSignal) {
     this.#system = system;
@@ -130,6 +132,7 @@ export class Drill {
 
     tell('fault', `${fault.name} ends`);
     await end();
+    this.#endedFaults.add(fault);
   }
 
   /** `expectedId`: a condition that may stay. */
@@ -138,15 +141,24 @@ export class Drill {
     const peers = members.map(({ name }) => name);
     const startMs = this.#calmSinceMs;
 
-    await this.#untilNone(() => [
+    await this.#untilNone(async () => [
+      ...(await this.#cleanUp()),
       ...failingClients(history, this.#clients.all, startMs),
       ...openConditions(history, peers, { startMs, endMs: performance.now() }, expectedId),
     ]);
+    this.#endedFaults.clear();
     tell('drill', 'everything works and is green');
   }
 
-  async #untilNone(findProblems: () => string[]): Promise<void> {
-    for (let problems = findProblems(); problems.length > 0; problems = findProblems()) {
+  /** Returns the errors. A command may fail while repairs go on. */
+  async #cleanUp(): Promise<string[]> {
+    const outcomes = await Promise.allSettled([...this.#endedFaults].map(({ cleanUp }) => cleanUp?.(this.#system)));
+
+    return outcomes.flatMap((one) => (one.status === 'rejected' ? String(one.reason) : []));
+  }
+
+  async #untilNone(findProblems: () => string[] | Promise<string[]>): Promise<void> {
+    for (let problems = await findProblems(); problems.length > 0; problems = await findProblems()) {
       if (performance.now() - this.#calmSinceMs > recoveryMsMax) throw new NoRecovery(problems.join('\n'));
 
       await this.#pause(1_000);

@@ -5,6 +5,7 @@ import type { Machine } from '../fixtures/testBed/machine.ts';
 import { signalProcessesIn } from '../fixtures/testBed/namespaceProcesses.ts';
 import type { FolderLoss, Span } from './history.ts';
 import { cutOffServesMs, folderLagMs } from './limits.ts';
+import { deleteLostPoints } from './lostPoints.ts';
 import type { Defect } from './outside.ts';
 import type { System } from './system.ts';
 
@@ -18,6 +19,8 @@ export interface Fault {
   readonly folderLosses?: (beginning: Span, endMs: number) => FolderLoss[];
   /** Begins the fault, and returns the function that ends it. */
   readonly begin: (system: System, victims: readonly Machine[], random: Random) => Promise<() => unknown>;
+  /** What the manual asks of an operator after it. It is repeated until the system is green. */
+  readonly cleanUp?: (system: System) => Promise<void>;
 }
 
 const quarantineDelayMs = 20_000;
@@ -126,6 +129,7 @@ export const faults: readonly Fault[] = [
 
       return () => disk.relieve();
     },
+    cleanUp: deleteLostPoints,
   },
   {
     name: 'hanging-disk',
