@@ -27,7 +27,7 @@ export class Drill {
   readonly #signal: AbortSignal;
   /** The end of the last fault or action. */
   #calmSinceMs = 0;
-  /** Those that have ended since the system was last green. */
+  /** The faults that have ended since the system was last green. */
   readonly #endedFaults = new Set<Fault>();
 
   constructor(system: System, signal: AbortSignal) {

@@ -19,7 +19,7 @@ export interface Fault {
   readonly folderLosses?: (beginning: Span, endMs: number) => FolderLoss[];
   /** Begins the fault, and returns the function that ends it. */
   readonly begin: (system: System, victims: readonly Machine[], random: Random) => Promise<() => unknown>;
-  /** What the manual asks of an operator after it. It is repeated until the system is green. */
+  /** Takes the steps that the manual advises after the fault. The drill repeats it until the system is green. */
   readonly cleanUp?: (system: System) => Promise<void>;
 }
 
