@@ -7,14 +7,22 @@ export class Steadiness {
   /** The current problem, once problems have gone on for too long. */
   lastingProblem: string | undefined;
   #steadySinceMs: number | undefined;
+  /** The first problem since the peer was last proven, and the first one since it last had none. */
   #troubledSinceMs: number | undefined;
+  #failingSinceMs: number | undefined;
 
   observe(problem: string | undefined, nowMs: number): void {
     if (problem === undefined) this.#observeHealth(nowMs);
     else this.#observeProblem(problem, nowMs);
   }
 
+  /** Stops counting the problems that have ended. One that goes on keeps its age. */
+  forgetEndedProblems(): void {
+    this.#troubledSinceMs = this.#failingSinceMs;
+  }
+
   #observeHealth(nowMs: number): void {
+    this.#failingSinceMs = undefined;
     this.#steadySinceMs ??= nowMs;
     this.steadyMs = nowMs - this.#steadySinceMs;
 
@@ -27,6 +35,7 @@ export class Steadiness {
     this.#steadySinceMs = undefined;
     this.steadyMs = 0;
 
+    this.#failingSinceMs ??= nowMs;
     this.#troubledSinceMs ??= nowMs;
     if (nowMs - this.#troubledSinceMs >= troubledMsMax) this.lastingProblem = problem;
   }

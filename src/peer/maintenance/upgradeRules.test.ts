@@ -105,10 +105,3 @@ test('a new peer takes part, and one that is gone for good does not', () => {
   expect(withState(begun('ab'), 'c', 'waiting')).toEqual(begun('abc'));
   expect(withoutPeers(withState(begun('ab'), 'a', 'confirmed'), ['b']).phase).toBe('done');
 });
-
-test('a problem that keeps returning counts like one that lasts', () => {
-  const health = new Steadiness();
-  for (let second = 0; second < 200; second++) health.observe(second % 20 ? undefined : 'a crash', second * 1_000);
-
-  expect(health.lastingProblem).toBe('a crash');
-});

@@ -2,6 +2,8 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { hasEnded, StoreAccess, stoppingStoresOf } from '../../apps/hosting/index.ts';
+import { isUnderWay } from '../../management/httpApi/index.ts';
+import * as systemObserver from '../../peer/process/maintenance/systemObserver.ts';
 import { PointTaker } from '../../peer/process/points/pointTaker.ts';
 import { quietMs } from '../../peer/process/storeRestore/limits.ts';
 import { StoreUser } from '../../peer/process/storeRestore/storeUser.ts';
@@ -413,3 +415,26 @@ test('OPS-1: a restore closes a connection of selfman proxy before it saves the 
     },
     volumePlan({ image: 1 }),
   ));
+
+test('short failures during the slow restarts of other peers do not revert an upgrade', () =>
+  simulate(async ({ world, commands }) => {
+    const restartMs = 120_000;
+    const startsMs = new Map();
+    const isStarting = (name) => performance.now() - startsMs.get(name) < restartMs;
+
+    const spy = vi.spyOn(systemObserver, 'ownProblems').mockImplementation(async (name) => {
+      const [first, ...later] = world.upgrade().peers;
+      const restarting = later.find(({ state }) => state === 'restarting')?.name;
+      if (restarting !== undefined && !startsMs.has(restarting)) startsMs.set(restarting, performance.now());
+
+      const isDisturbed = name === first.name && isStarting(restarting) && performance.now() % 30_000 < 5_000;
+      return isDisturbed || isStarting(name) ? [{ id: 'probe', text: 'a request gets no response' }] : [];
+    });
+    onTestFinished(() => spy.mockRestore());
+
+    await commands().upgrade('good', false);
+    await world.until(() => !isUnderWay(world.upgrade()), 10 * restartMs);
+
+    expect(startsMs.size).toBe(2);
+    expect(world.upgrade()).toMatchObject({ phase: 'done' });
+  }));

@@ -47,11 +47,12 @@ export class UpgradeLoop {
     if (found.ok) this.current = upgrade && isUnderWay(upgrade) ? upgrade : undefined;
     if (this.current === undefined && !folder.hasTrial) return;
 
+    const progressMs = this.#followProgress();
     const problem = await this.#observeHealth(upgrade);
     if (upgrade !== undefined) await this.#dropGonePeers(upgrade);
     if (stopped.aborted) return;
 
-    const own = this.#ownState();
+    const own = this.#ownState(progressMs);
     const step = nextStep(found.ok ? (upgrade ?? 'none') : 'unreadable', own);
     if (step.kind === 'wait' && upgrade !== undefined) await this.#steps.report(upgrade, problem);
 
@@ -98,7 +99,7 @@ export class UpgradeLoop {
     if (gone.length > 0) await this.#parts.admin.change(id, (upgrade) => withoutPeers(upgrade, gone));
   }
 
-  #ownState(): OwnState {
+  #ownState(progressMs: number): OwnState {
     const { name, folder, program } = this.#parts;
     const { trial, committed } = folder;
 
@@ -109,15 +110,21 @@ export class UpgradeLoop {
       trial: trial && { upgradeId: trial.upgradeId, previous: trial.previous?.hash },
       failure: program.failure,
       health: this.#health,
-      stalledMs: this.#stalledMs(),
+      stalledMs: performance.now() - progressMs,
     };
   }
 
-  #stalledMs(): number {
+  /** Returns the time at which a peer last changed its state. */
+  #followProgress(): number {
     const { id, phase, peers = [] } = this.current ?? {};
     const states = [id, phase, ...peers.map(({ state }) => state)].join();
-    if (this.#progress?.states !== states) this.#progress = { states, atMs: performance.now() };
 
-    return performance.now() - this.#progress.atMs;
+    if (this.#progress?.states !== states) {
+      this.#progress = { states, atMs: performance.now() };
+      // Each drain and restart disturbs the other peers. That must not add up to a fault of their version.
+      this.#health.forgetEndedProblems();
+    }
+
+    return this.#progress.atMs;
   }
 }
