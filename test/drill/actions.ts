@@ -16,6 +16,8 @@ export interface Action {
   readonly isRepeatable?: boolean;
   /** It counts as a fault for check 4. */
   readonly canAlert?: boolean;
+  /** The peers that it restarts. For check 2 they are faulty while it runs. */
+  readonly restarts?: 'own' | 'all';
   readonly run: (system: System, machine: Machine, random: Random) => Promise<void>;
 }
 
@@ -77,6 +79,7 @@ export const actions: readonly Action[] = [
   {
     name: 'reboot',
     canAlert: true,
+    restarts: 'own',
     async run(_system, machine) {
       await machine.selfman(`drain ${machine.name}`, commandMsMax);
 
@@ -87,6 +90,7 @@ export const actions: readonly Action[] = [
   {
     name: 'upgrade',
     canAlert: true,
+    restarts: 'all',
     async run({ bed }, machine) {
       const file = await packNext(bed.folder, { version: `9.0.${Math.round(performance.now())}` });
 
@@ -96,6 +100,7 @@ export const actions: readonly Action[] = [
   {
     name: 'bad-upgrade',
     canAlert: true,
+    restarts: 'all',
     async run({ bed }, machine) {
       const file = await packNext(bed.folder, { version: '9.9.9', beforeStart: 'throw new Error("a defect")' });
 

@@ -80,11 +80,17 @@ export class Drill {
   async #act(action: Action, random: Random): Promise<void> {
     await this.#untilGreen();
 
-    const startMs = performance.now();
-    if (action.canAlert) this.#system.history.faults.push({ startMs, endMs: startMs, machines: [] });
+    const { history, members } = this.#system;
+    const machine = random.pick(members);
+    const restarted = action.restarts === undefined ? [] : { own: [machine], all: members }[action.restarts];
 
-    await this.#runAction(action, random.pick(this.#system.members), random);
-    this.#calmSinceMs = performance.now();
+    const machines = restarted.map(({ name }) => name);
+    const record = { machines, startMs: performance.now(), endMs: Number.POSITIVE_INFINITY };
+    if (action.canAlert) history.faults.push(record);
+
+    await this.#runAction(action, machine, random);
+    record.endMs = performance.now();
+    this.#calmSinceMs = record.endMs;
   }
 
   async #runAction({ name, run }: Action, machine: Machine, random: Random): Promise<void> {

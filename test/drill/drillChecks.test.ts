@@ -110,6 +110,18 @@ describe('an outage', () => {
       /0:00 to 1:20/,
     ],
   ])('is reported if %s', ([, story, message]) => expect(judge(story)).toMatch(message));
+
+  test('of background work gets its usual time after a named failure, and no more', () => {
+    const lateUntil = (to: number) => {
+      const story = new Story().requests(120, to, 'no result').status('a', 10, 100, [id]).status('a', 101, to, []);
+      story.alert(40, id).alert(100, id, 'resolved');
+
+      return unnamedOutages(story, [{ name: 'web', namedBy: [id], ageMsMax: 120_000 }]).join();
+    };
+
+    expect(lateUntil(279)).toBe('');
+    expect(lateUntil(280)).toMatch(/by the status or an alert$/);
+  });
 });
 
 test('a client has recovered after five successes in a row since the fault', () => {

@@ -1,11 +1,13 @@
 import { type Alert, type History, isOverlapping, type Span, type StatusSample } from '../history.ts';
 import { outageGapMsMax, unnamedMsMax } from '../limits.ts';
 import { clockOf } from '../timeline.ts';
-import type { Workload } from '../workloads.ts';
+import type { BackgroundWorkload, Workload } from '../workloads.ts';
 
 /** These kinds name a cause only if a fault has hit their machine. */
 const machineKinds = ['peer', 'link', 'overload', 'runner', 'disk-full', 'disk-hanging', 'disk-slow', 'commands'];
 const systemIds = ['majority', 'leader'];
+
+type CheckedWorkload = Workload & Partial<Pick<BackgroundWorkload, 'ageMsMax'>>;
 
 interface Outage extends Span {
   readonly workload: string;
@@ -27,16 +29,20 @@ export function longOutages({ attempts }: History): Outage[] {
   return outages.filter(({ startMs, endMs }) => endMs - startMs >= unnamedMsMax);
 }
 
-/** Check 2. Describes each outage that the status or the alerts did not name for a minute. */
-export function unnamedOutages(history: History, workloads: readonly Pick<Workload, 'name' | 'namedBy'>[]): string[] {
+/**
+ * Check 2. Describes each outage that the status or the alerts did not name for a minute. After a named failure,
+ * background work has its usual time for the next result.
+ */
+export function unnamedOutages(history: History, workloads: readonly CheckedWorkload[]): string[] {
   return longOutages(history).flatMap((outage) => {
-    const { namedBy } = workloads.find(({ name }) => name === outage.workload)!;
+    const { namedBy, ageMsMax = 0 } = workloads.find(({ name }) => name === outage.workload)!;
     const victims = history.faults.filter((fault) => isOverlapping(fault, outage)).flatMap(({ machines }) => machines);
     const causes = victims.flatMap((machine) => machineKinds.map((kind) => `${kind}/${machine}`));
     const ids = new Set([...namedBy, ...systemIds, ...causes]);
 
-    const silent = silentStatuses(history.statuses, outage, ids);
-    if (hasLongGap(outage, firingSpans(history.alerts, ids))) silent.push('an alert');
+    const silent = silentStatuses(history.statuses, outage, ids, ageMsMax);
+    const firing = firingSpans(history.alerts, ids).map(({ startMs, endMs }) => ({ startMs, endMs: endMs + ageMsMax }));
+    if (hasLongGap(outage, firing)) silent.push('an alert');
     if (silent.length === 0) return [];
 
     const time = `from ${clockOf(outage.startMs)} to ${clockOf(outage.endMs)}`;
@@ -46,9 +52,17 @@ export function unnamedOutages(history: History, workloads: readonly Pick<Worklo
 }
 
 /** Some peer must name the outage, and so must each peer for as long as it responds. */
-function silentStatuses(statuses: readonly StatusSample[], outage: Span, ids: ReadonlySet<string>): string[] {
-  const spanOf = ({ atMs }: StatusSample): Span => ({ startMs: atMs, endMs: atMs });
+function silentStatuses(
+  statuses: readonly StatusSample[],
+  outage: Span,
+  ids: ReadonlySet<string>,
+  echoMs: number,
+): string[] {
   const isNaming = (sample: StatusSample) => sample.ids?.some((id) => ids.has(id));
+  const spanOf = (sample: StatusSample): Span => ({
+    startMs: sample.atMs,
+    endMs: sample.atMs + (isNaming(sample) ? echoMs : 0),
+  });
 
   const samples = statuses.filter((sample) => isOverlapping(spanOf(sample), outage));
   if (hasLongGap(outage, samples.filter(isNaming).map(spanOf))) return ['the status'];
@@ -57,7 +71,7 @@ function silentStatuses(statuses: readonly StatusSample[], outage: Span, ids: Re
 
   return peers.flatMap((peer) => {
     const own = samples.filter((sample) => sample.peer === peer);
-    const observed = { startMs: own[0]!.atMs, endMs: own.at(-1)!.atMs };
+    const observed = { startMs: Math.max(own[0]!.atMs, outage.startMs), endMs: own.at(-1)!.atMs };
     const excused = own.filter((sample) => sample.ids === undefined || isNaming(sample));
 
     return hasLongGap(observed, excused.map(spanOf)) ? `the status of ${peer}` : [];
