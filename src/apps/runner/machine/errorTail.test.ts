@@ -61,3 +61,11 @@ test('the reason has no secret in lower case', () => {
 
   expect(tail.explain('exit code 3', ['Not_For_Readers'])).toBe('exit code 3, ERROR:  column "***" does not exist');
 });
+
+test('the reason has no secret that is cut to the length of a name', () => {
+  const secret = 'ab12'.repeat(16);
+  const tail = new ErrorTail();
+  tail.append(Buffer.from(`ERROR:  column "${secret.slice(0, 63)}" does not exist\n`));
+
+  expect(tail.explain('exit code 3', [secret])).toBe('exit code 3, ERROR:  column "***" does not exist');
+});

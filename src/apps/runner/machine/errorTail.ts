@@ -3,6 +3,7 @@ import { errorLengthMax, errorTailBytesMax, hiddenLengthMin } from './limits.ts'
 const error = /^(([A-Z]\w*)?(Error|Exception)\b|\[Error:|error:|ERROR:|FATAL:|PANIC:)/;
 const goPanic = /^(panic|fatal error): /;
 const goFrame = /\.go:\d+( \+0x|$)/m;
+const postgresNameLengthMax = 63;
 
 /** Errors that are caused by a rule for instances, each with advice. */
 const processAdvice: readonly (readonly [RegExp, string])[] = [
@@ -57,8 +58,8 @@ export class ErrorTail {
 /** Also hides the password in each URL, such as that of a database. */
 function withoutSecrets(line: string, values: readonly string[]): string {
   const texts = values.flatMap((value) => value.split(/[\r\n]/)).map((text) => text.trim());
-  // PostgreSQL prints a value without quotes in lower case, as an unknown name.
-  const forms = texts.flatMap((text) => [text, text.toLowerCase()]);
+  // PostgreSQL prints a value without quotes as an unknown name: in lower case, and cut.
+  const forms = texts.flatMap((text) => [text, text.toLowerCase(), text.toLowerCase().slice(0, postgresNameLengthMax)]);
   const longestFirst = forms.filter(({ length }) => length >= hiddenLengthMin).sort((a, b) => b.length - a.length);
   const hidden = longestFirst.reduce((rest, text) => rest.replaceAll(text, '***'), line);
 
