@@ -71,6 +71,7 @@ test('POINT-2: a command of an operator keeps a failed release from taking the d
   shell.kill('SIGINT');
   expect(await selfman('rollback shop --with-data')).not.toContain('keeps its present data');
   expect(await ask('/stop')).toEqual(before);
+  expect((await reportOf(bed.first, 'shop')).rollout).toMatchObject({ isDataOnly: true });
 });
 
 test('rollback --with-data brings back the secrets and the data, and its undo the later ones', async () => {
@@ -87,6 +88,10 @@ test('rollback --with-data brings back the secrets and the data, and its undo th
 
   await selfman(undo);
   expect(await ask('/stop')).toEqual(after);
+
+  // The release stays, and it has come back by a rollback.
+  await selfman(undo);
+  expect((await reportOf(bed.first, 'shop')).rollout).not.toHaveProperty('isDataOnly');
 });
 
 test('a restore to a time takes the database and the store to the last backup of the volume', async () => {
@@ -96,7 +101,6 @@ test('a restore to a time takes the database and the store to the last backup of
 
   expect(await selfman('apps restore shop --at 1s')).toContain('The backups of shop.web reach no later');
   expect(await ask('/stop')).toEqual(saved);
-  expect((await reportOf(bed.first, 'shop')).rollout).toMatchObject({ isDataOnly: true });
 });
 
 test('a restore under another name gets all three parts of a point, and leaves the original alone', async () => {

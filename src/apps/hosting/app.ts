@@ -84,7 +84,7 @@ export interface Rollout {
   readonly includes?: readonly number[] | undefined;
   /** The requester, if it is a rollback. */
   readonly rolledBackBy?: string;
-  /** It is a restore of only the data: the same release was live before. */
+  /** It is a restore of only the data: the same release was live before, and not by a rollback. */
   readonly isDataOnly?: true;
   /** The live release that the system has taken back by this rollout. */
   readonly undone?: { readonly release: number; readonly reason: string };

@@ -28,7 +28,7 @@ export interface AppReport {
     readonly isUnprepared?: boolean;
     /** The requester, if it is a rollback. */
     readonly rolledBackBy?: string | undefined;
-    /** It is a restore of only the data: the same release was live before. */
+    /** It is a restore of only the data: the same release was live before, and not by a rollback. */
     readonly isDataOnly?: true;
     /** The unfinished releases that it has replaced, and whose files it has. */
     readonly includes?: readonly number[] | undefined;

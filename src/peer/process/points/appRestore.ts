@@ -254,6 +254,10 @@ async function switchRelease(
   for (const { name, reason } of taken!.uncovered.filter((one) => plan.parts.some((part) => part.name === one.name)))
     say(`Warning: the restore of ${name} has no undo, because ${reason}.`);
 
+  // After a rollback the data may still have the changes of the later release, so that fact must stay.
+  const followsRollback = app.rollout?.rolledBackBy !== undefined && !app.rollout.isDataOnly;
+  const isDataOnly = plan.release === app.live && !followsRollback;
+
   const nowMs = Date.now();
   const rollout = {
     to: plan.release,
@@ -262,7 +266,7 @@ async function switchRelease(
     beganMs: nowMs,
     reason: '',
     rolledBackBy: by,
-    ...(plan.release === app.live && ({ isDataOnly: true } as const)),
+    ...(isDataOnly && { isDataOnly }),
   } as const;
   if (failed === undefined) tx.put(apps.at(app.name), { ...app, live: plan.release, ahead: plan.ahead, rollout });
 
