@@ -127,4 +127,7 @@ export const levelFor = {
   updates: 15,
   /** Followed branches. An older manager would not deploy them. */
   sources: 15,
+
+  /** The settings and migrations of safe defaults. An older peer would ignore them, and expose what they protect. */
+  safeDefaults: 16,
 } as const;

@@ -8,7 +8,7 @@ import { isPresent } from './peerTable.ts';
  * new log entries belong to a level, and are used once every peer has announced that it supports this level. Level 0 is
  * that of the first release, whose peers announce nothing.
  */
-export const featureLevel = 15;
+export const featureLevel = 16;
 
 /**
  * The program version that a peer announces (topic `version/ID`). Valid for that generation: the next start can run

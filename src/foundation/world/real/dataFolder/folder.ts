@@ -26,7 +26,7 @@ import { passableFolderMode, privateFileMode } from './modes.ts';
  */
 const folderFormatFirst = 1;
 /** The highest format that this program reads. */
-export const folderFormat = 16;
+export const folderFormat = 17;
 
 const identityName = 'identity.json';
 const newIdentityName = 'identity.json.new';
