@@ -14,7 +14,7 @@ import { expectVersion, upgradeMsMax } from '../maintenance/maintainedBed.ts';
 
 /* The life of three machines and an application with PostgreSQL and a volume. Each test goes on from the one before. */
 
-const lastRelease = { commit: '51815f45', version: '0.6.0' };
+const lastRelease = { commit: 'ed91591d3', version: '0.7.0' };
 const options = { timeout: testMsMax };
 const settleMsMax = 180_000;
 

@@ -93,7 +93,7 @@ const starts = [
     to: '9.0.0',
     next: ({ folder }) => packNext(folder, { version: '9.0.0' }),
   },
-  ...['36fe1ad8', '51815f45'].map((commit) => ({
+  ...['ed91591d3'].map((commit) => ({
     from: `commit ${commit}`,
     checkout: () => builtCommit(commit),
     to: version,

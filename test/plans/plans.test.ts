@@ -27,7 +27,7 @@ const folders = [
 ];
 
 /** Each has written its record with its own reader, schema and `withRelease`. Version 0.1.0 had no applications. */
-const releasedCommits = ['1c2f2605', '5f65bcea', '36fe1ad8', '51815f45'];
+const releasedCommits = ['1c2f2605', '5f65bcea', '36fe1ad8', '51815f45', 'ed91591d3'];
 
 async function planIn(folder: string): Promise<AppPlan> {
   const { file } = await chosenAppIn(folder, {}, { shell: {}, setupOf: async () => ({ secrets: [] }) });

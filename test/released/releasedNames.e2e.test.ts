@@ -1,15 +1,17 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, test } from 'vitest';
+import { beforeAll, expect, test } from 'vitest';
 import { builtCommit } from '../fixtures/builtCommit.ts';
 import { run } from '../fixtures/peers/processes.ts';
 
 const root = join(import.meta.dirname, '../..');
-const commits = ['1c2f2605', '5f65bcea', '36fe1ad8', '51815f45'];
+const commit = 'ed91591d3';
+
+let released: string;
 
 beforeAll(() => {
-  for (const commit of commits) builtCommit(commit);
-}, commits.length * 240_000);
+  released = builtCommit(commit);
+}, 240_000);
 
 /** The exports of each entry point, with the members of classes. */
 async function exportsOf(checkout: string): Promise<string[]> {
@@ -51,16 +53,13 @@ async function optionsOf(checkout: string, released: string, words: readonly str
   return names;
 }
 
-describe.each([
+test.concurrent.for([
   ['exports', exportsOf],
   ['commands and options', optionsOf],
-])('this build has all %s', (_, namesOf) => {
-  test.concurrent.each(commits)('of commit %s', { timeout: 480_000 }, async (commit) => {
-    const released = builtCommit(commit);
-    const before = await namesOf(released, released);
-    const now = await namesOf(root, released);
+])(`this build has all %s of commit ${commit}`, { timeout: 480_000 }, async ([, namesOf]) => {
+  const before = await namesOf(released, released);
+  const now = await namesOf(root, released);
 
-    expect(before.length).toBeGreaterThan(200);
-    expect(before.filter((name) => !now.includes(name))).toEqual([]);
-  });
+  expect(before.length).toBeGreaterThan(200);
+  expect(before.filter((name) => !now.includes(name))).toEqual([]);
 });

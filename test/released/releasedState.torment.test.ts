@@ -40,6 +40,7 @@ const releases = [
   { commit: '5f65bcea', level: 4 },
   { commit: '36fe1ad8', level: 9 },
   { commit: '51815f45', level: 14 },
+  { commit: 'ed91591d3', level: 15 },
 ];
 
 /** All cells of a system as one build computes them from their logs, over one engine. */

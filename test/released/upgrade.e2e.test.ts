@@ -19,6 +19,7 @@ const releases = [
   { commit: '5f65bcea', level: 4, format: 5 },
   { commit: '36fe1ad8', level: 9, format: 10 },
   { commit: '51815f45', level: 14, format: 15 },
+  { commit: 'ed91591d3', level: 15, format: 16 },
 ];
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 const clients = 6;
