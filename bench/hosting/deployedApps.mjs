@@ -13,6 +13,8 @@ export const program = fileURLToPath(new URL('../../dist/cli/main.js', import.me
 export const server = (handler, ms = 20) =>
   `require('http').createServer((request, response) => setTimeout(() => { ${handler} }, ${ms})).listen(process.env.PORT, process.env.HOST);`;
 
+const twoInstances = 'services: { web: { command: node server.js, instances: 2 } }';
+
 /** Three peers that run applications. */
 export class DeployedApps {
   #folder = mkdtempSync(join(tmpdir(), 'selfman-bench-apps-'));
@@ -30,12 +32,12 @@ export class DeployedApps {
     await this.system.untilCells('the cells have their members', isComplete, 60_000);
   }
 
-  /** Deploys a server. Returns the seconds taken and the output. A failed deployment does not throw. */
-  async deploy(text, name = 'shop', appFile = undefined) {
+  /** Deploys a server. Returns the seconds taken and the output. A failed deployment does not throw. `null`: no file. */
+  async deploy(text, name = 'shop', appFile = twoInstances) {
     const folder = join(this.#folder, name);
     mkdirSync(folder, { recursive: true });
     writeFileSync(join(folder, 'server.js'), text);
-    if (appFile !== undefined) writeFileSync(join(folder, 'selfman.yaml'), appFile);
+    if (appFile !== null) writeFileSync(join(folder, 'selfman.yaml'), appFile);
     return this.deployFolder(folder);
   }
 

@@ -8,5 +8,6 @@ services:
     depends_on: [prices, orders]
   prices:
     command: node prices.mjs
+    instances: 2
   orders:
     store: redis

@@ -15,13 +15,23 @@ const server = (handler: string): Readonly<Record<string, string>> => ({
 });
 const good = (text: string) => server(`setTimeout(() => response.end('${text}'), 20);`);
 
-test('a folder with a server runs on two peers after one command, and every peer serves it', async () => {
+test('a folder with a server runs once after one command, and every peer serves it', async () => {
   expect(await apps.deploy('shop', good('v1'))).toMatch(/v1 is live: http:\/\/shop\.localhost:\d+/);
   const app = (await apps.app('shop'))!;
-  expect(new Set(app.instances.map(({ peer }) => peer)).size).toBe(2);
+  expect(app.instances).toHaveLength(1);
   expect(new Set(app.instances.map(({ isolation }) => isolation))).toEqual(new Set(['jail']));
   for (const { address } of app.ingresses) expect(await ask(address, 'shop')).toBe('v1');
   expect(await ask(app.ingresses[0]!.address, 'other')).toBe('status 404');
+  expect(await apps.selfman('apps')).toMatch(/shop +v1 +web +1 .* ok/);
+});
+
+test('two instances run on two peers', async () => {
+  await apps.selfman('scale', 'shop.web=2');
+
+  await until('two ready instances', async () => {
+    const ready = (await apps.app('shop'))!.instances.filter(({ state }) => state === 'ready');
+    return new Set(ready.map(({ peer }) => peer)).size === 2 || undefined;
+  });
   expect(await apps.selfman('apps')).toMatch(/shop +v1 +web +2 .* ok/);
 });
 

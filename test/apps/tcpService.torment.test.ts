@@ -7,7 +7,7 @@ import type { Machine } from '../fixtures/testBed/machine.ts';
 
 const files = {
   'selfman.yaml': `services:
-  web: { command: 'exec busybox httpd -f -p 127.0.0.1:$PORT', depends_on: [broker] }
+  web: { command: 'exec busybox httpd -f -p 127.0.0.1:$PORT', instances: 2, depends_on: [broker] }
   broker: { command: 'exec /usr/sbin/mosquitto -p $PORT', instances: 1, protocol: tcp, tcp: [1883] }
 `,
   'index.html': '',

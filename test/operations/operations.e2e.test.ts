@@ -15,7 +15,7 @@ let system: OperatedSystem;
 
 const plan = `services:
   web: { command: node server.cjs, instances: 1, depends_on: [db, cache] }
-  worker: { command: sleep 86400 }
+  worker: { command: sleep 86400, instances: 2 }
   db: { store: postgres }
   cache: { store: redis }
 jobs:

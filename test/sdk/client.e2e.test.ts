@@ -43,7 +43,8 @@ test('an application imports the client without a registry, and reaches only its
 
 test('operators see the loops of an application, set their attributes and hold them', async () => {
   await apps.deploy('farm', {
-    'selfman.yaml': 'services:\n  worker: { command: node main.mjs, depends_on: [data] }\n  data: { store: redis }\n',
+    'selfman.yaml':
+      'services:\n  worker: { command: node main.mjs, instances: 2, depends_on: [data] }\n  data: { store: redis }\n',
     'main.mjs': `
       import { connect } from 'selfman';
       import { loop, openApp } from 'selfman/app';

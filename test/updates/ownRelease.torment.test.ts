@@ -21,6 +21,7 @@ function deploy(options, { fault = 'none', migration = 'select 1', more = '' } =
   const appFile = `services:
   web:
     command: node server.mjs
+    instances: 2
     depends_on: [db, cache]
     environment: { TARGETS: "${targets.join(' ')}", FAULT: "${fault}" }
     ${more}

@@ -6,7 +6,8 @@ import pg from 'pg';
 import { DeployedApps, pause, program, server } from '../deployedApps.mjs';
 
 export const databaseApp = {
-  'selfman.yaml': 'services:\n  web: { command: node server.cjs, depends_on: [db] }\n  db: { store: postgres }\n',
+  'selfman.yaml':
+    'services:\n  web: { command: node server.cjs, instances: 2, depends_on: [db] }\n  db: { store: postgres }\n',
   'server.cjs': server('response.end("ok")'),
 };
 

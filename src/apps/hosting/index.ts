@@ -65,6 +65,7 @@ export { isStepIn } from './containers/startOrder.ts';
 export { withUnchanged } from './containers/unchangedServices.ts';
 export {
   anonymousVolumeOf,
+  imageVolumeProblem,
   lostFolderProblem,
   renamedVolumeProblem,
   withImageVolumes,
@@ -303,6 +304,7 @@ export {
   withRenewedRemoval,
 } from './removal.ts';
 export type { CheckRules } from './rollout/checkRules.ts';
+export { instanceDropsOf } from './rollout/instanceDrops.ts';
 export { checkLeftData, type Data, storesIn, usedStoresOf } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { PathWatch, type Regression, watchedPathOf } from './rollout/pathWatch.ts';

@@ -16,6 +16,18 @@ test('instances spread over the peers, and nothing changes after that', () => {
   expect(cluster.steps(200)).toEqual(['1av1 2bv1 3cv1 4av1']);
 });
 
+test('a worker with one instance gets more from selfman scale', () => {
+  const cluster = new AppCluster('abc');
+  const instances = { min: 1, max: 1 };
+  cluster.deploy({ services: [{ ...web, path: '', instances }] });
+  cluster.run(10);
+
+  cluster.app = { ...cluster.app, overrides: { web: { count: { min: 3, max: 3 }, instead: instances } } };
+  cluster.run(10);
+
+  expect(cluster.shown).toBe('1av1 2bv1 3cv1');
+});
+
 test('what was lost with a peer runs elsewhere at once', () => {
   const cluster = deployed('abc');
   cluster.kill('a');

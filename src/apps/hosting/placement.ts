@@ -139,10 +139,9 @@ export function isOnceIn(release: { readonly services: readonly StoredService[] 
   return service.instances.max === 1 && isWorker(service, release.services);
 }
 
-/** The same after `selfman scale`. In a Compose file one instance is only the default. */
+/** The same after `selfman scale`, because one instance is only the default. */
 export function runsOnce(app: App, release: Release, service: StoredService): boolean {
-  const instances = kindOf(service) === 'container' ? requestedOf(app, service) : service.instances;
-  return isOnceIn(release, { ...service, instances });
+  return isOnceIn(release, { ...service, instances: requestedOf(app, service) });
 }
 
 /** The placements that were decided so far. */

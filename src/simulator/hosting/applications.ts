@@ -123,7 +123,7 @@ export function wikiPlan(): AppPlan {
 
   return {
     ...storePlan(),
-    services: [{ ...newService('db'), instances: { min: 1, max: 1 }, container, keep: '.', keeper: 'db' }],
+    services: [{ ...newService('db'), container, keep: '.', keeper: 'db' }],
   };
 }
 

@@ -1,9 +1,9 @@
 name: shop
 services:
-  web: { command: /usr/bin/python3 web.py, depends_on: [db, queue] }
+  web: { command: /usr/bin/python3 web.py, instances: 2, depends_on: [db, queue] }
   files: { command: /usr/bin/python3 files.py, path: /files, keep: data }
   worker: { command: /usr/bin/python3 worker.py, instances: 1, depends_on: [queue] }
-  bank: { command: node bank.mjs, path: /bank, depends_on: [queue] }
+  bank: { command: node bank.mjs, path: /bank, instances: 2, depends_on: [queue] }
   db: { store: postgres }
   queue: { store: redis }
 jobs:

@@ -2,6 +2,7 @@ import { expect, test } from 'vitest';
 import { web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import { containerService as service } from '../../../../test/fixtures/rigs/containerService.ts';
 import {
+  imageVolumeProblem,
   lostFolderProblem,
   renamedVolumeProblem,
   volumesOf,
@@ -36,6 +37,19 @@ test('a volume that only the image declares is kept too', () => {
   const declaring = service('db', ['x'], { image: { volumes: ['/x', '/x/inner', '/var/log'] } });
 
   expect(volumesOf(withImageVolumes(declaring))).toEqual(['x', 'db_var_log']);
+});
+
+test('several instances of an image with a volume are refused, unless its path is temporary', () => {
+  const single = service('db', [], { image: { volumes: ['/var/lib/mysql'] } });
+  const double = { ...single, instances: { min: 2, max: 2 } };
+
+  expect(imageVolumeProblem(single)).toBeUndefined();
+  expect(imageVolumeProblem(double)).toContain('temporary: [/var/lib/mysql]');
+  expect(imageVolumeProblem({ ...double, temporaryPaths: ['/var/lib/my'] })).toBeDefined();
+
+  const marked = { ...double, temporaryPaths: ['/var/lib'] };
+  expect(imageVolumeProblem(marked)).toBeUndefined();
+  expect(volumesOf(withImageVolumes(marked))).toEqual([]);
 });
 
 test('another volume at the same path is a problem, and an added or a dropped one is none', () => {

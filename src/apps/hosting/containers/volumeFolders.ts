@@ -10,18 +10,38 @@ export function volumesOf({ container }: StoredService): readonly string[] {
   return container?.mounts.flatMap((mount) => (mount.kind === 'volume' ? mount.name : [])) ?? [];
 }
 
-/** Adds the volumes that the image declares. Several instances cannot share one, so each writes to its own layer. */
-export function withImageVolumes(service: StoredService): StoredService {
-  const { name, container, instances } = service;
-  if (container?.image === undefined || kindOf(service) !== 'container' || instances.max > 1) return service;
+/** Returns the `VOLUME` paths of the image that have no mount, and are not temporary. */
+function unmountedPathsOf(service: StoredService): readonly string[] {
+  const { container, temporaryPaths = [] } = service;
+  if (container?.image === undefined || kindOf(service) !== 'container') return [];
 
-  const isCovered = (path: string): boolean =>
+  const isMounted = (path: string): boolean =>
     container.mounts.some(
       ({ kind, target }) => path === target || (kind === 'volume' && path.startsWith(`${target}/`)),
     );
-  const added = container.image.volumes
-    .filter((path) => !isCovered(path))
-    .map((target): Mount => ({ kind: 'volume', name: anonymousVolumeOf(name, target), target, isReadOnly: false }));
+  const isTemporary = (path: string): boolean => temporaryPaths.some((outer) => `${path}/`.startsWith(`${outer}/`));
+
+  return container.image.volumes.filter((path) => !isMounted(path) && !isTemporary(path));
+}
+
+/** Returns why the instances of a service would each write to their own copy of a `VOLUME`, and lose it. */
+export function imageVolumeProblem(service: StoredService): string | undefined {
+  const { name, container, instances } = service;
+  const paths = unmountedPathsOf(service);
+  if (paths.length === 0 || instances.max === 1) return undefined;
+
+  const setting = `temporary: [${paths.join(', ')}]`;
+  const line = container!.hasOnlyOwnVariables ? `x-selfman: { ${setting} }` : setting;
+  return `the image of ${name} keeps data in ${paths.join(', ')}, which ${instances.max} instances cannot share. Give it one instance. If those files may be lost, add ${line} to the service`;
+}
+
+/** Adds the volumes that the image declares. */
+export function withImageVolumes(service: StoredService): StoredService {
+  const { name, container } = service;
+  const added = unmountedPathsOf(service).map(
+    (target): Mount => ({ kind: 'volume', name: anonymousVolumeOf(name, target), target, isReadOnly: false }),
+  );
+  if (container === undefined || added.length === 0) return service;
 
   return { ...service, container: { ...container, mounts: [...container.mounts, ...added] } };
 }

@@ -1,7 +1,10 @@
 import { type Job, memoryBytesDefault, stopMsDefault } from '../index.ts';
-import type { StoredService } from '../service/index.ts';
+import type { Count, StoredService } from '../service/index.ts';
 
-/** A service with all defaults. */
+/** A static site has no state and no timer, so a second instance only keeps it up when a machine fails. */
+export const siteInstances: Count = { min: 2, max: 2 };
+
+/** A service with all defaults. It has one instance, because a program may keep state in memory or run timers. */
 export function newService(name: string): StoredService {
   return {
     name,
@@ -10,7 +13,7 @@ export function newService(name: string): StoredService {
     folder: '',
     path: '',
     domains: [],
-    instances: { min: 2, max: 2 },
+    instances: { min: 1, max: 1 },
     goalMs: 0,
     check: '/',
     uses: [],

@@ -16,14 +16,21 @@ import {
 } from '../index.ts';
 import { allowedExtensions } from '../service/index.ts';
 import type { AppFile } from './appFile.ts';
-import { containerSchema, hostNameSchema, portSchema, replacementSchema } from './containers/containerSchema.ts';
-import { newService } from './defaults.ts';
+import {
+  containerSchema,
+  hostNameSchema,
+  mountTargetSchema,
+  portSchema,
+  replacementSchema,
+} from './containers/containerSchema.ts';
+import { newService, siteInstances } from './defaults.ts';
 import type { FieldHelp, FieldTable, Open, OpenPart, ServiceRow } from './fieldRow.ts';
 import {
   bodyBytesMax,
   commandLengthMax,
   entriesMax,
   keptPathsMax,
+  mountsMax,
   nameLengthMax,
   pathLengthMax,
   publicPortsMax,
@@ -34,7 +41,7 @@ import {
 import { isWithin } from './paths.ts';
 import { backlogSchema, readBacklog } from './readers/backlogField.ts';
 import { basicAuthSchema, readBasicAuth } from './readers/basicAuthField.ts';
-import { readDockerfile, readImage, readPort } from './readers/containerFields.ts';
+import { readDockerfile, readImage, readPort, readTemporary } from './readers/containerFields.ts';
 import {
   keepSize,
   memorySize,
@@ -292,7 +299,7 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     read: readInstances,
     stored: { instances: z.object({ min: count, max: count }) },
     example: '2-10',
-    default: `${defaults.instances.min}; 1 with \`keep\``,
+    default: `${defaults.instances.min}; ${siteInstances.min} for a static site`,
     help: `A number or a range, up to ${instancesMax}. Without \`goal\` or \`backlog\`, the lower number runs.`,
   },
   goal: {
@@ -395,6 +402,16 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     example: 'false',
     default: '`true`',
     help: 'With `false`, the ingress does not [compress](requests.md#compression) its responses.',
+  },
+  temporary: {
+    kinds: ['container'],
+    isInCompose: true,
+    alsoCalled: ['tmpfs', 'ephemeral', 'scratch'],
+    read: readTemporary,
+    stored: { temporaryPaths: z.array(mountTargetSchema).max(mountsMax).optional() },
+    example: '[/var/cache/nginx]',
+    default: 'none',
+    help: 'The `VOLUME` paths of the image that get no [volume](../operate/containers.md#volumes). Each instance has its own files there, and they end with it.',
   },
 };
 

@@ -1,7 +1,7 @@
 import { shellWord } from '../../../foundation/base/index.ts';
 import { hasInstances, kindOf, type StoredService } from '../service/index.ts';
 import type { AppFile } from './appFile.ts';
-import { newService } from './defaults.ts';
+import { newService, siteInstances } from './defaults.ts';
 import { buildIn, type PlanFiles, packageIn } from './packageJson.ts';
 import { parseProcfile } from './procfile.ts';
 import { adviceFor, builtProgramIn, isPreview, type SiteTool, siteToolIn } from './siteTool.ts';
@@ -21,7 +21,8 @@ export function planFrom(files: PlanFiles): FoundPlan | undefined {
   }
 
   const web = (source: string, settings: Partial<StoredService>): FoundPlan => {
-    const services = [{ ...newService('web'), path: '/', ...settings }];
+    const service = { ...newService('web'), path: '/', ...settings };
+    const services = [kindOf(service) === 'static' ? { ...service, instances: siteInstances } : service];
     return { source, file: withBuild({ name: '', build: '', prepare: '', services, jobs: [] }, files) };
   };
 

@@ -23,11 +23,7 @@ export function parseProcfile(text: string): Result<AppPlan, readonly Problem[]>
 
   const services = [...commands]
     .filter(([name]) => name !== 'release')
-    .map(([name, command]) => ({
-      ...newService(name),
-      command,
-      ...(name === 'web' ? { path: '/' } : { instances: { min: 1, max: 1 } }),
-    }));
+    .map(([name, command]) => ({ ...newService(name), command, path: name === 'web' ? '/' : '' }));
   if (problems.length > 0) return failure(problems.slice(0, problemsMax));
   if (services.length === 0)
     return failure([{ line: 1, column: 1, text: 'Nothing runs. Add a line such as web: npm start.' }]);

@@ -1,13 +1,13 @@
 import { entryOf } from '../index.ts';
 import { isWorker, kindOf, type ServiceKind, type StoredService } from '../service/index.ts';
 import { fieldsFor, type Value } from './appDocument.ts';
-import { newService } from './defaults.ts';
+import { newService, siteInstances } from './defaults.ts';
 import type { OpenService, Reading } from './fieldRow.ts';
 import { resourceFields, serviceFields } from './fields.ts';
 import { isWithin } from './paths.ts';
 import { basicAuthProblem } from './readers/basicAuthField.ts';
 import { portVariableAdvice } from './readers/containerFields.ts';
-import { hasFolder, keepProblem } from './readers/keepField.ts';
+import { keepProblem } from './readers/keepField.ts';
 import { requestLimitProblem } from './readers/requestLimitFields.ts';
 import { routesOf } from './readers/routeFields.ts';
 import { tcpProblem } from './readers/tcpFields.ts';
@@ -82,7 +82,7 @@ function addDefaults(service: OpenService, group: Value): void {
 
   if (getsRequests && group.get('path') === undefined) service.path = '/';
   if (kind === 'postgres') service.path = '';
-  if (hasFolder(service) && group.get('instances') === undefined) service.instances = { min: 1, max: 1 };
+  if (kind === 'static' && group.get('instances') === undefined) service.instances = siteInstances;
 }
 
 function databaseProblem(service: StoredService, group: Value): string | undefined {

@@ -39,6 +39,8 @@ export interface StoredService extends RequestLimits {
   readonly keeper?: string | undefined;
   /** It runs an image instead of `command`. For a database: the container of each of its servers. */
   readonly container?: Container | undefined;
+  /** The `VOLUME` paths of its image that stay in the writable layer of each instance. */
+  readonly temporaryPaths?: readonly string[] | undefined;
   /** Only in the plan of a client. */
   readonly replacement?: Replacement | undefined;
   /** Only in the plan of a client: it becomes a managed database if its image passes a trial. */

@@ -9,6 +9,7 @@ import {
   droppedAddresses,
   exposureWarnings,
   type Host,
+  instanceDropsOf,
   type JobStatus,
   newApp,
   noPlacements,
@@ -354,6 +355,7 @@ export class HostedApps {
 
     const app = before ?? newApp(name);
     const notes = [...this.#secretNotes(app, unused), warning.value, ...left.value, ...exposureWarnings(app, allowed)];
+    notes.push(...instanceDropsOf(app, allowed));
     for (const line of notes.filter(Boolean)) await printLine(client, line);
 
     if (build === '') return success(deployment);

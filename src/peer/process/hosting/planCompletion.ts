@@ -5,6 +5,7 @@ import {
   type Container,
   gatedSettingIn,
   hasRequestLimits,
+  imageVolumeProblem,
   keeperOf,
   lostFolderProblem,
   needsContainerLevel,
@@ -148,6 +149,9 @@ async function withFolders(
   services: readonly StoredService[],
   { app, store, data, mayLeaveData }: Completion,
 ): Promise<Services> {
+  const unshared = services.map(imageVolumeProblem).find((one) => one !== undefined);
+  if (unshared !== undefined) return failure(unshared);
+
   const [apps, sets] = await Promise.all([store.apps(), data.list()]);
   if (apps === undefined || !sets.ok) return failure(unreachable);
 

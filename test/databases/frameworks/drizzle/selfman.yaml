@@ -1,4 +1,4 @@
 services:
-  web: { command: node server.js, depends_on: [db] }
+  web: { command: node server.js, instances: 2, depends_on: [db] }
   db: { store: postgres }
 release: node migrate.js

@@ -4,7 +4,7 @@ import { unlimitedMemoryBytes } from '../limits.ts';
 import { parsePort } from '../readers/tcpFields.ts';
 import { httpPortAmong } from './knownPorts.ts';
 
-/** Returns the plan for a folder with only a Dockerfile. It has one instance, because its image may declare volumes. */
+/** Returns the plan for a folder with only a Dockerfile. */
 export function planOfDockerfile(dockerfile: string): AppFile {
   const source = { kind: 'build', context: '.', dockerfile, args: {} } as const;
   const container = {
@@ -13,13 +13,7 @@ export function planOfDockerfile(dockerfile: string): AppFile {
     mounts: [],
     hasNoMemoryLimit: true,
   } as const;
-  const web = {
-    ...newService('web'),
-    path: '/',
-    instances: { min: 1, max: 1 },
-    memoryBytes: unlimitedMemoryBytes,
-    container,
-  };
+  const web = { ...newService('web'), path: '/', memoryBytes: unlimitedMemoryBytes, container };
 
   return { name: '', build: '', prepare: '', services: [web], jobs: [], hasAllSecrets: true };
 }

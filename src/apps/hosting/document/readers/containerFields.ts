@@ -1,4 +1,5 @@
 import { posix } from 'node:path';
+import { failure, type Result, success } from '../../../../foundation/base/index.ts';
 import { anonymousVolumeOf, asTemplate } from '../../index.ts';
 import type { Container, Mount } from '../../service/index.ts';
 import type { Value } from '../appDocument.ts';
@@ -57,16 +58,30 @@ export function readPort({ text = '' }: FieldValue, service: OpenService): Advic
 }
 
 export function readVolumes({ list = [] }: Value, container: Open<Container>, service: string): Advice {
-  const targets = list.map((path) => path.replace(/\/$/, ''));
-  if (targets.length === 0 || targets.some((target) => !mountTargetSchema.safeParse(target).success))
-    return 'Use absolute paths in the container, such as /data.';
-  if (targets.length > mountsMax) return `Use at most ${mountsMax} folders.`;
+  const targets = targetsIn(list);
+  if (!targets.ok) return targets.error;
 
-  const names = targets.map((target) => anonymousVolumeOf(service, target));
+  const names = targets.value.map((target) => anonymousVolumeOf(service, target));
   if (new Set(names).size < names.length) return 'Two of the paths would share a folder. Remove one of them.';
 
-  container.mounts = targets.map(
+  container.mounts = targets.value.map(
     (target, index): Mount => ({ kind: 'volume', name: names[index]!, target, isReadOnly: false }),
   );
   return undefined;
+}
+
+export function readTemporary({ list = [] }: FieldValue, service: OpenService): Advice {
+  const targets = targetsIn(list);
+  if (!targets.ok) return targets.error;
+
+  service.temporaryPaths = targets.value;
+  return undefined;
+}
+
+function targetsIn(paths: readonly string[]): Result<readonly string[], string> {
+  const targets = paths.map((path) => path.replace(/\/$/, ''));
+  if (targets.length === 0 || targets.some((target) => !mountTargetSchema.safeParse(target).success))
+    return failure('Use absolute paths in the container, such as /data.');
+
+  return targets.length > mountsMax ? failure(`Use at most ${mountsMax} folders.`) : success(targets);
 }

@@ -31,7 +31,7 @@ function readFolders({ list = [] }: Value, service: OpenService): Advice {
   return undefined;
 }
 
-export function hasFolder({ keep, container }: StoredService): boolean {
+function hasFolder({ keep, container }: StoredService): boolean {
   return keep !== undefined || (container?.mounts.some(({ kind }) => kind === 'volume') ?? false);
 }
 

@@ -78,7 +78,7 @@ function newDraft(definition: Setting, surroundings: Surroundings): Draft {
   return {
     ...surroundings,
     definition,
-    service: { ...newService(name), instances: { min: 1, max: 1 }, memoryBytes: unlimitedMemoryBytes, container },
+    service: { ...newService(name), memoryBytes: unlimitedMemoryBytes, container },
     container,
     templates: new Templates(name),
     environment: new Map(),
