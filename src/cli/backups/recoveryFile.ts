@@ -1,5 +1,6 @@
 import { createReadStream } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
+import { recoveryFormat } from '../../apps/hosting/service/index.ts';
 import { attempt } from '../../foundation/base/index.ts';
 import { addressForms, locationOf, type RepositoryAccess } from '../../management/backup/index.ts';
 import type { StatusReport } from '../../management/httpApi/index.ts';
@@ -15,15 +16,13 @@ export interface RecoveryFile extends RepositoryAccess {
   readonly system: string;
 }
 
-const format = 'selfman recovery 1';
-
 export async function printRecoveryFile(flags: PeerFlags): Promise<void> {
   const { systemId } = await fetchJson<StatusReport>('/status', flags);
   const response = await fetchText('/backups/key?save', flags, 'POST', undefined, deployKeyIn(flags.data));
   const { address, password } = (await response.json()) as RepositoryAccess;
 
   makeOutputPrivate();
-  printJson({ format, system: systemId, address, password });
+  printJson({ format: recoveryFormat, system: systemId, address, password });
   console.error(
     'The recovery file decrypts all backups, including secrets. Store it outside your servers, for example in a password manager.',
   );
@@ -60,7 +59,7 @@ export function parseRecoveryFile(bytes: Buffer): RecoveryFile | undefined {
   const json = text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1);
   const { system, address, password, ...rest } = attempt(() => JSON.parse(json)) ?? {};
   const isComplete = [system, address, password].every((value) => typeof value === 'string');
-  if (rest.format !== format || !isComplete || !/^[0-9a-f]+$/.test(password)) return undefined;
+  if (rest.format !== recoveryFormat || !isComplete || !/^[0-9a-f]+$/.test(password)) return undefined;
 
   return locationOf(address) && { system, address, password };
 }

@@ -146,3 +146,6 @@ export const overdueMsMax = 600_000;
 /** How long it waits for the live release to serve again after a failed one, and for how many restarts. */
 export const returnMsMax = 60_000;
 export const returnRestartsMax = 3;
+
+/** A deployment names this many files that its site does not serve. */
+export const unservedShownMax = 5;

@@ -29,6 +29,8 @@ import { checkEnvironment, inEnvironment } from './environment.ts';
 import { productionFilePattern } from './environmentSecrets.ts';
 import { LocalProject } from './localProject.ts';
 import { packageAdviceFor } from './packageAdvice.ts';
+import { withoutPrivateFiles } from './privateFiles.ts';
+import { checkSiteGuess } from './siteGuess.ts';
 
 export interface FormatFlags extends ComposeFlags {
   readonly compose?: boolean;
@@ -40,7 +42,7 @@ export async function chosenAppIn(folder: string, flags: FormatFlags, host: Comp
   checkEnvironment(flags);
 
   const found = await readChosenFormat(folder, flags, host);
-  const app = found.hasNames ? found : await inEnvironment(found, flags, host);
+  const app = withoutPrivateFiles(found.hasNames ? found : await inEnvironment(found, flags, host));
   checkAsPeer(app);
 
   return { ...app, file: { ...app.file, commit: commitIn(app.folder) } };
@@ -78,6 +80,8 @@ async function readChosenFormat(folder: string, flags: FormatFlags, host: Compos
   }
 
   const app = ownAppIn(folder, flags.name);
+  await checkSiteGuess(app, { composeFile: mayUseCompose ? composeFile : undefined, hasDockerfile }, flags, host);
+
   const unused = [
     ...(mayUseCompose ? [`${composeFile} is not used. To deploy it instead, add --compose`] : []),
     ...(hasDockerfile && !hasBuild(app) ? ['Dockerfile is not used. To deploy it instead, add --dockerfile'] : []),

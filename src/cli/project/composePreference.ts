@@ -1,6 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { attempt } from '../../foundation/base/index.ts';
+import type { AppSetup } from '../../management/httpApi/index.ts';
 import { appFileIn, nameFrom, textIn } from './appFolder.ts';
 import type { ComposeFlags, ComposeHost } from './composeApp.ts';
 
@@ -13,7 +14,7 @@ const buildKey = /^[^#\n]*(?<![\w-])build\s*:/m;
 export async function prefersCompose(
   folder: string,
   composeFile: string,
-  { name: givenName, env }: ComposeFlags,
+  flags: ComposeFlags,
   host: ComposeHost,
 ): Promise<boolean> {
   const has = (name: string): boolean => existsSync(join(folder, name));
@@ -22,12 +23,16 @@ export async function prefersCompose(
   // An unreadable file must not stop an application that does not use it.
   if (!buildKey.test(attempt(() => textIn(join(folder, composeFile))) ?? '')) return false;
 
-  // An environment runs as production does, unless its token may not see that.
-  const name = givenName ?? nameFrom(folder);
-  const { format } = await host.setupOf(name).catch((error: Error) => {
-    if (env === undefined) throw error;
-    return host.setupOf(`${name}-${env}`);
-  });
-
+  const { format } = await setupOfProject(folder, flags, host);
   return format === 'none' || format === 'compose';
+}
+
+/** An environment runs as production does, unless its token may not see that. */
+export function setupOfProject(folder: string, flags: ComposeFlags, host: ComposeHost): Promise<AppSetup> {
+  const name = flags.name ?? nameFrom(folder);
+
+  return host.setupOf(name).catch((error: Error) => {
+    if (flags.env === undefined) throw error;
+    return host.setupOf(`${name}-${flags.env}`);
+  });
 }

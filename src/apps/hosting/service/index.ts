@@ -36,6 +36,14 @@ export {
 } from './postgresOptions.ts';
 export type { Replacement, StoreLogin } from './replacement.ts';
 export { hasRequestLimits, type RateLimit, type RequestLimits } from './requestLimits.ts';
+export {
+  type Credential,
+  credentialIn,
+  isMeantForServer,
+  isServerScript,
+  mayHaveCredential,
+  recoveryFormat,
+} from './serverFiles.ts';
 export type { InstanceSpec, ServiceKind, ServiceSpec } from './serviceSpec.ts';
 export { kindOf, specOf, storeKindOf } from './specOf.ts';
 export {

@@ -264,6 +264,8 @@ export interface AppSetup {
   readonly takesSecrets?: true;
   /** The kind of its live or last release; `none` without one. Missing from older peers. */
   readonly format?: 'compose' | 'other' | 'none';
+  /** Its live release has a static site. */
+  readonly hasSite?: boolean;
   /** The variables that have a value from the shell or from a file in its live release. */
   readonly localVariables?: readonly { readonly name: string; readonly isOfEnvFile: boolean }[];
   /** All variables and secrets of its current release, by name. Missing from older peers. */

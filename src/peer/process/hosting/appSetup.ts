@@ -10,6 +10,7 @@ import {
   type Release,
   releaseOf,
 } from '../../../apps/hosting/index.ts';
+import { kindOf } from '../../../apps/hosting/service/index.ts';
 import type { AppSetup, Remembered } from '../../../management/httpApi/index.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import { localVariablesOf, variableReportsOf } from '../secrets/index.ts';
@@ -43,6 +44,7 @@ export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSe
     localVariables,
     variables: variableReportsOf(app, seal),
     format,
+    hasSite: services.some((service) => kindOf(service) === 'static'),
   };
 }
 

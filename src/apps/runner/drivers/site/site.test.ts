@@ -156,6 +156,33 @@ test('a release that is served as a whole hides its build and run settings', asy
   expect([await ask('/shared.txt'), await ask('/public/package.json')]).toEqual(['200 shared', '200 settings']);
 });
 
+test('a site serves no credential, and nothing that is meant for a server (SITE-1)', async () => {
+  const key = `-----BEGIN PRIVATE KEY-----\n${'A'.repeat(64)}\n-----END PRIVATE KEY-----\n`;
+  const unserved = {
+    'compose.yaml': 'services: {}',
+    'Dockerfile.prod': 'FROM a',
+    'contact.php': '<?php',
+    'Contact.PHP.bak': '<?php',
+    'prod.env': 'A=1',
+    'tls.pem': key,
+    'notes.txt': '{ "format": "selfman recovery 1" }',
+    'system.yml': 'alerts:\n  slack: https://example.org/secret',
+  };
+  const served = { 'ca.pem': '-----BEGIN CERTIFICATE-----', 'keys.html': key, 'install.py': '', 'dockerfile.png': '' };
+  for (const [name, text] of Object.entries({ ...unserved, ...served }))
+    writeFileSync(join(release, 'public', name), text);
+  writeFileSync(join(release, 'app.py'), '');
+  symlinkSync('../app.py', join(release, 'public/source.txt'));
+  symlinkSync('tls.pem', join(release, 'public/key.html'));
+
+  for (const name of [...Object.keys(unserved), 'source.txt', 'key.html'])
+    expect(await ask(`/${name}`), name).toMatch(/^404 /);
+  for (const name of Object.keys(served)) expect(await ask(`/${name}`), name).toMatch(/^200 /);
+
+  site = await Site.open(release, { ...place, folder: '.', fallback: '' });
+  expect(await ask('/app.py')).toMatch(/^404 /);
+});
+
 test('a file that has disappeared is missing, and the others are served', async () => {
   rmSync(join(release, 'public/digits.txt'));
   expect(await ask('/digits.txt')).toBe('404 There is no such page.\n');

@@ -1,9 +1,10 @@
 import { createHash } from 'node:crypto';
 import { constants } from 'node:fs';
-import { open, realpath } from 'node:fs/promises';
+import { open, readFile, realpath } from 'node:fs/promises';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join, posix, relative, sep } from 'node:path';
 import { attempt } from '../../../../foundation/base/index.ts';
+import { credentialIn, isMeantForServer, mayHaveCredential } from '../../../hosting/service/index.ts';
 import type { Compressor } from '../../ingress/index.ts';
 import type { SiteTask } from '../../workload/index.ts';
 import { type FoundFile, send, sendMissing } from './fileResponse.ts';
@@ -14,26 +15,31 @@ type Place = Pick<SiteTask, 'files' | 'folder' | 'path' | 'fallback'>;
 /** The extensions that are tried for a path, and for the index page of a folder. */
 const ends = ['', '.html', '.htm'];
 const hidden = /\/\.(?!well-known\/)/;
-/** Files of a release that say how it is built and run. */
-const ownFiles = new Set(['selfman.yaml', 'selfman.yml', 'Procfile', 'package.json', 'package-lock.json']);
 /** The page for 404 responses. */
 const missingPage = '404.html';
 
 /** Serves the files in a folder of a release. Symbolic links are followed only within the release. */
 export class Site {
   readonly #release: string;
+  /** The served folder within the release, with its links resolved. */
+  readonly #top: string;
   readonly #place: Place;
+  /** Whether a file of the release has a credential, by its real path. */
+  readonly #searched = new Map<string, boolean>();
 
-  private constructor(release: string, place: Place) {
+  private constructor(release: string, top: string, place: Place) {
     this.#release = release;
+    this.#top = top;
     this.#place = place;
   }
 
   /** Throws if the release has no such folder. */
   static async open(release: string, place: Place): Promise<Site> {
-    const site = new Site(await realpath(release), place);
-    if ((await site.#realPathOf('')) === undefined) throw new Error(`the release has no folder ${place.folder}`);
-    return site;
+    const real = await realpath(release);
+    const top = await realPathIn(real, place.folder);
+    if (top === undefined) throw new Error(`the release has no folder ${place.folder}`);
+
+    return new Site(real, relative(real, top) || '.', place);
   }
 
   /** Resolves when the response is complete or aborted. */
@@ -87,26 +93,36 @@ export class Site {
   }
 
   async #open(name: string): Promise<FoundFile | undefined> {
-    const real = await this.#realPathOf(name);
-    if (real === undefined) return undefined;
+    const real = await realPathIn(this.#release, join(this.#place.folder, name));
+    // SITE-1: a link does not make a file public, so its target counts.
+    if (real === undefined || isMeantForServer(relative(this.#release, real), this.#top)) return undefined;
 
     const { O_RDONLY, O_NOFOLLOW, O_NONBLOCK } = constants;
     const file = await open(real, O_RDONLY | O_NOFOLLOW | O_NONBLOCK);
     const stats = await file.stat();
     const content = this.#place.files + real.slice(this.#release.length);
     const etag = `"${createHash('sha256').update(content).digest('base64url')}"`;
-    if (stats.isFile()) return { file, name, bytes: stats.size, etag };
+    if (stats.isFile() && !(await this.#hasCredential(real, stats.size)))
+      return { file, name, bytes: stats.size, etag };
 
     await file.close();
     return undefined;
   }
 
-  /** Resolves links. Undefined if the file is missing, outside the release, or one of `ownFiles`. */
-  async #realPathOf(name: string): Promise<string | undefined> {
-    const real = await realpath(join(this.#release, this.#place.folder, name)).catch(() => undefined);
-    if (real !== undefined && ownFiles.has(relative(this.#release, real))) return undefined;
-    return real === this.#release || real?.startsWith(this.#release + sep) ? real : undefined;
+  async #hasCredential(real: string, bytes: number): Promise<boolean> {
+    if (!mayHaveCredential(real, bytes)) return false;
+
+    const known = this.#searched.get(real) ?? credentialIn(real, await readFile(real, 'latin1')) !== undefined;
+    this.#searched.set(real, known);
+    return known;
   }
+}
+
+/** Resolves links. Undefined if the file is missing, or outside the release. */
+async function realPathIn(release: string, path: string): Promise<string | undefined> {
+  const real = await realpath(join(release, path)).catch(() => undefined);
+
+  return real === release || real?.startsWith(release + sep) ? real : undefined;
 }
 
 /**
