@@ -59,8 +59,9 @@ export class RedisWriter {
     const [size, info] = await this.#untilDone([['DBSIZE'], ['INFO', 'keyspace']], async (commands) =>
       (await this.#ask(commands)).filter((reply, i) => i === 0 || !textOf(reply).startsWith('NOPERM')),
     );
-    const others = [...keyCountsIn(info)].reduce((sum, [database, keys]) => sum + (database > 0 ? keys : 0), 0);
-    return others + (size?.kind === 'integer' ? Number(size.text) : 0);
+    // Only INFO counts the keys of applications.
+    const all = [...keyCountsIn(info)].reduce((sum, [, keys]) => sum + keys, 0);
+    return Math.max(all, size?.kind === 'integer' ? Number(size.text) : 0);
   }
 
   /** Adds a row to a batch. Resolves when the next row can be added. */

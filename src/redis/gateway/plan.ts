@@ -95,6 +95,8 @@ export interface Ask {
   readonly next?: (answer: Answer) => Command | undefined;
   /** Returns the plan to go on with if the command needs one cell and its keys lie in several. Needs `next`. */
   readonly ifApart?: () => Ask;
+  /** Returns the plan to go on with, if the command only reads what the choice depends on. Needs `next`. */
+  readonly choose?: (answer: Answer) => Ask;
   /**
    * For blocking commands: how long to wait while the answer is `missing`. The command is sent again when an element
    * may have arrived. Inside a transaction it does not wait.
@@ -137,7 +139,10 @@ export function ask(command: Command, renderReply: RenderReply): Ask {
 }
 
 export function otherPlanAfter(reply: Reply, plan: ReadyPlan): Ask | undefined {
-  return reply.kind === 'refused' && reply.blockedBy === 'apart' && plan.kind === 'ask' ? plan.ifApart?.() : undefined;
+  if (plan.kind !== 'ask') return undefined;
+  if (reply.kind === 'done') return plan.choose?.(reply.answer);
+
+  return reply.kind === 'refused' && reply.blockedBy === 'apart' ? plan.ifApart?.() : undefined;
 }
 
 /** A plan whose reply is written from the result of `start`. */

@@ -145,7 +145,7 @@ export const simpleRows = {
   persist: mutation(29, { key }, { key: 'write' }, { isBrief: true }),
   /** Answers `ok`, `missing` if `key` does not exist, `notDone` if `to` exists and `whenAbsent` is set. */
   rename: mutation(30, { key, to: key, whenAbsent: bool }, { key: 'write', to: 'write' }),
-  /** Deletes all keys of the cell. Answers `ok`. */
+  /** Deletes all keys of the cell. Answers `ok`, or `notDone` if one belongs to an application (DB-3). */
   clear: mutation(31, {}, {}, { range: () => fullRange, footprint: () => allKeys, split: 'never', needsNoSpace: true }),
   /** Like `count` and `clear`, for a cell that holds all keys below the databases. */
   countLowest: query(32, {}, {}, lowestCell),

@@ -16,6 +16,7 @@ export {
   type SimpleAnswer,
   type Vote,
 } from './answer.ts';
+export { appStoresIn, appStoresRange, withoutAppStores } from './appStores.ts';
 export { type ChangePosition, historyPlace, isBefore } from './changePosition.ts';
 export {
   appKeyPrefix,

@@ -5,5 +5,5 @@ export { putOf, RecordClient, type Versioned, type WriteOutcome } from './record
 export { type Mirrored, RecordMirror } from './recordMirror.ts';
 export { keyOfRecord, nameOfRecord, type RecordCodec, RecordFamily, type RecordRange, RecordRef } from './recordRef.ts';
 export { RecordWatch } from './recordWatch.ts';
-export { appStoresPrefixOf, appStoresRange, storeOfKey, storePrefixOf } from './storePrefix.ts';
+export { appStoresPrefixOf, storeOfKey, storePrefixOf } from './storePrefix.ts';
 export { isSavedRecord, type ManagerRecord, type RecordValues, systemRecords } from './systemRecords.ts';

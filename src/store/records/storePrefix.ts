@@ -1,6 +1,7 @@
-import { type Key, prefixRange, type Range } from '../../foundation/base/index.ts';
+import type { Key } from '../../foundation/base/index.ts';
+import { appStoresRange } from '../command/index.ts';
 
-const storesPrefix = 'selfman:store:';
+const storesPrefix = appStoresRange.from;
 
 /** The prefix of the keys of all stores of an application. */
 export function appStoresPrefixOf(app: string): Key {
@@ -16,6 +17,3 @@ export function storePrefixOf(user: string): Key {
 export function storeOfKey(key: Key): string | undefined {
   return key.startsWith(storesPrefix) ? /^([\w-]+\.[\w-]+):/.exec(key.slice(storesPrefix.length))?.[1] : undefined;
 }
-
-/** The keys of the stores of all applications. */
-export const appStoresRange: Range = prefixRange(storesPrefix);

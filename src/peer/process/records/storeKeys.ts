@@ -9,8 +9,8 @@ import {
   success,
 } from '../../../foundation/base/index.ts';
 import { ask } from '../../../sdk/client/index.ts';
-import { databaseCount, prefixOfDatabase } from '../../../store/command/index.ts';
-import { appStoresPrefixOf, appStoresRange, storeOfKey, storePrefixOf } from '../../../store/records/index.ts';
+import { appStoresRange, databaseCount, prefixOfDatabase } from '../../../store/command/index.ts';
+import { appStoresPrefixOf, storeOfKey, storePrefixOf } from '../../../store/records/index.ts';
 import { listedStoresMax, localStoreMsMax, namePageBytesMax, orphanPageRows } from '../core/limits.ts';
 import type { Root } from '../core/root.ts';
 

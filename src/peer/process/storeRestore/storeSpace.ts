@@ -6,6 +6,7 @@ import { restoreFenceKey } from '../../../sdk/appSdk/core/index.ts';
 import { ask, type Bridge } from '../../../sdk/client/index.ts';
 import {
   type Answer,
+  appStoresRange,
   type Command,
   databaseCount,
   databaseOfKey,
@@ -15,7 +16,7 @@ import {
   type Work,
   withPrefix,
 } from '../../../store/command/index.ts';
-import { appStoresRange, storePrefixOf } from '../../../store/records/index.ts';
+import { storePrefixOf } from '../../../store/records/index.ts';
 import { commandMsMax, commandPauseMs, deletedBytesMax, deletedKeysMax, fenceKeptMs } from './limits.ts';
 
 type Fence = Work['checks'];

@@ -1,5 +1,5 @@
 import { type Key, levelFor, prefixRange } from '../../../foundation/base/index.ts';
-import { databaseCount, type SimpleCommand } from '../../../store/command/index.ts';
+import { databaseCount, type SimpleCommand, withoutAppStores } from '../../../store/command/index.ts';
 import { noKey } from '../access/accessCheck.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
@@ -113,12 +113,7 @@ function planSwap(request: Request, client: Client, context: CommandContext): Pl
 
 function swap(store: ProcedureStore, prefixes: readonly [string, string]): void {
   const keys = new Set<string>();
-  for (const prefix of prefixes) {
-    const page = store.executeRaw(keysOf(prefixRange(prefix), swappedKeysMax));
-    if (page.kind === 'rows') for (const { key } of page.rows) keys.add(key.slice(prefix.length));
-    if (page.kind !== 'rows' || page.more)
-      store.abort(`ERR SWAPDB exchanges databases of at most ${swappedKeysMax} keys. Nothing was changed`);
-  }
+  for (const prefix of prefixes) for (const key of swappedKeysOf(store, prefix)) keys.add(key.slice(prefix.length));
   if (![...keys].every(store.mayUse)) store.abort(noKey.error);
   for (const key of keys) {
     const a = prefixes[0] + key;
@@ -128,6 +123,15 @@ function swap(store: ProcedureStore, prefixes: readonly [string, string]): void 
     for (const answer of [fromA, fromB].map((write) => store.executeRaw(write)))
       if (answer.kind === 'error') store.abort(`ERR ${answer.text}. Nothing was changed`);
   }
+}
+
+function swappedKeysOf(store: ProcedureStore, prefix: Key): readonly Key[] {
+  const pages = withoutAppStores(prefixRange(prefix)).map((part) => store.executeRaw(keysOf(part, swappedKeysMax)));
+  const keys = pages.flatMap((page) => (page.kind === 'rows' ? page.rows.map(({ key }) => key) : []));
+  if (keys.length > swappedKeysMax || pages.some((page) => page.kind !== 'rows' || page.more))
+    store.abort(`ERR SWAPDB exchanges databases of at most ${swappedKeysMax} keys. Nothing was changed`);
+
+  return keys;
 }
 
 /** The command that gives `to` the present content of `key`. */

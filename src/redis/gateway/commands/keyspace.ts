@@ -1,7 +1,6 @@
-import { type Key, keyAfter, prefixRange } from '../../../foundation/base/index.ts';
+import { type Key, prefixRange } from '../../../foundation/base/index.ts';
 import type { Answer, Command } from '../../../store/command/index.ts';
 import { rangeRowsMax } from '../../../store/state/index.ts';
-import { usableKeys } from '../access/accessCheck.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { type CommandEntry, entriesOf, noKeys } from '../commandEntry.ts';
@@ -10,6 +9,7 @@ import { fail, longPattern, noCommand, type Plan, type RenderReply, syntaxError 
 import { Glob } from '../protocol/glob.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import type { Request } from '../protocol/request.ts';
+import { ListedKeys } from './listedKeys.ts';
 import { renderAnswer, rendererOf, typeNames } from './render.ts';
 import { parseScanOptions } from './scanOptions.ts';
 import { keysOf, planClear, planCount } from './wholeSpace.ts';
@@ -74,8 +74,8 @@ function planKeys(request: Request, client: Client, { users }: CommandContext): 
   if (glob === undefined) return longPattern;
 
   const range = prefixRange(glob.prefix);
-  const mayUse = usableKeys(client, users);
-  const listing = new Listing((key) => glob.matches(key) && mayUse(key));
+  const listed = new ListedKeys(client, users, glob.prefix);
+  const listing = new Listing((key) => glob.matches(key) && listed.has(key));
   const first = keysOf(range, rangeRowsMax);
 
   if (client.transaction !== undefined) {
@@ -90,7 +90,7 @@ function planKeys(request: Request, client: Client, { users }: CommandContext): 
   const next = (answer: Answer): Command | undefined => {
     const last = listing.add(answer);
     if (last === undefined || listing.isTooLong) return undefined;
-    return keysOf({ from: keyAfter(last), to: range.to }, rangeRowsMax);
+    return keysOf({ from: listed.after(last), to: range.to }, rangeRowsMax);
   };
 
   const renderReply: RenderReply = (reply, answer) => {
@@ -113,13 +113,13 @@ function planScan(request: Request, client: Client, commandContext: CommandConte
   if (from === undefined) return fail('ERR unknown or expired cursor, start again with cursor 0');
 
   const command = keysOf({ from, to: whole.to }, Math.min(options.count, scanRowsMax));
-  const mayUse = usableKeys(client, commandContext.users);
-  const isShown = (key: Key): boolean => (options.glob?.matches(key) ?? true) && mayUse(key);
+  const listed = new ListedKeys(client, commandContext.users, whole.from);
+  const isShown = (key: Key): boolean => (options.glob?.matches(key) ?? true) && listed.has(key);
   const say = (reply: ReplyWriter, page: Rows, isFound: (key: Key, place: number) => boolean): void => {
     const last = page.more ? page.rows.at(-1) : undefined;
     const found = page.rows.filter(({ key }, i) => isShown(key) && isFound(key, i));
     reply.array(2);
-    reply.bulkKey(last === undefined ? '0' : String(commandContext.cursors.keep(keyAfter(last.key))));
+    reply.bulkKey(last === undefined ? '0' : String(commandContext.cursors.keep(listed.after(last.key))));
     reply.array(found.length);
     for (const { key } of found) reply.bulkKey(key);
   };

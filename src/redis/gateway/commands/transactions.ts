@@ -13,6 +13,7 @@ import { inLowestCell, needsOneCell, partOfQueued } from './procedures/spanningT
 import { renderAnswer, renderStep } from './render.ts';
 import { outOfMemory } from './server/memoryLimit.ts';
 import { planWatch, unlessTouched } from './watches.ts';
+import { isOnWholeCell, unlessAppStores } from './wholeSpace.ts';
 
 const through = entriesOf('transactions', noKeys, 'through');
 const throughAlone = entriesOf('transactions', noKeys, 'throughAlone');
@@ -124,10 +125,15 @@ function planExec(_request: Request, client: Client, context: CommandContext): P
   const hasScript = asks.some(({ part }) => part !== undefined);
   const program = (): Ask => asProgram(plans, checks, prepare, client, context);
   const whole = hasScript ? program() : overAnyCells(asTransaction(plans, checks, prepare), program, context);
-  if (places.size > 0) return unlessTouched(places, whole);
-  // Queued commands that this peer answers itself may change the connection (HELLO, CLIENT REPLY). So their replies are
-  // rendered in order, as for the last page of a paged command.
-  return asks.length === plans.length ? whole : { ...whole, next: () => undefined };
+  const finish = (plan: Ask): Ask => {
+    if (places.size > 0) return unlessTouched(places, plan);
+    // Queued commands that this peer answers itself may change the connection (HELLO, CLIENT REPLY). So their replies
+    // are rendered in order, as for the last page of a paged command.
+    return asks.length === plans.length ? plan : { ...plan, next: () => undefined };
+  };
+
+  if (hasScript || !asks.some(({ command }) => isOnWholeCell(command))) return finish(whole);
+  return unlessAppStores(finish(whole), () => finish(program()));
 }
 
 type Checks = Program['checks'];

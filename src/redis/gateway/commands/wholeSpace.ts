@@ -1,22 +1,25 @@
 import { AssertionError, keyAfter, prefixRange, type Range } from '../../../foundation/base/index.ts';
 import {
   type Answer,
+  appStoresIn,
   type Command,
   databaseCount,
   type SimpleAnswer,
   type SimpleCommand,
+  withoutAppStores,
 } from '../../../store/command/index.ts';
 import { rangeRowsMax } from '../../../store/state/index.ts';
 import type { Client } from '../client.ts';
 import type { CommandContext } from '../commandContext.ts';
 import { keysBytesMax } from '../limits.ts';
-import { ask, type Plan, type RenderReply } from '../plan.ts';
+import { type Ask, ask, type Plan, type RenderReply } from '../plan.ts';
 import type { ReplyWriter } from '../protocol/replyWriter.ts';
 import { askAll, type Questions } from './questions.ts';
 import { renderAnswer, rendererOf } from './render.ts';
 
 // Counts and deletes all keys of databases. Cells do that at once. The keys of an application have no cells of their
-// own, and a script can only make changes that it can revert, so these go page by page.
+// own, and a script can only make changes that it can revert, so these go page by page. So do the keys beside
+// those of applications (DB-3).
 
 /** The command that lists keys of a range, without their values. */
 export function keysOf({ from, to }: Range, rowsMax: number): SimpleCommand {
@@ -44,22 +47,54 @@ export function planCount(
   }
   const counts = new Map<number, number>();
   function* count(database: number): Questions {
-    const answer = yield* whole('count', client, database);
+    // Many clients send INFO whenever they connect, so it must stay cheap, and counts the keys of applications too.
+    const answer = yield* which === 'all' ? whole('count', client, database) : own('count', client, database);
     if (answer.kind === 'integer') counts.set(database, Number(answer.value));
   }
   return planEach(which, client, true, count, (reply) => render(reply, counts));
 }
 
 export function planClear(which: Which, client: Client, context: CommandContext): Plan {
-  if (isOneCommand(which, client, context)) return ask(which === 'all' ? clearOfAll : { kind: 'clear' }, renderAnswer);
+  if (isOneCommand(which, client, context)) return ask(which === 'all' ? clearOfAll : { kind: 'clear' }, renderClear);
   function* clear(database: number): Questions {
-    yield* whole('clear', client, database);
+    yield* own('clear', client, database);
   }
   return planEach(which, client, false, clear, (reply) => reply.ok());
 }
 
+const renderClear = rendererOf('notDone', (reply) =>
+  reply.error('TRYAGAIN an application has just begun to use its store, command not executed, try again'),
+);
+
 function isOneCommand(which: Which, client: Client, { hasDatabases }: CommandContext): boolean {
-  return client.prefix === '' && (which === 'selected' || (client.transaction !== undefined && !hasDatabases()));
+  return client.prefix === '' && client.transaction !== undefined && (which === 'selected' || !hasDatabases());
+}
+
+export function isOnWholeCell({ kind }: Command): boolean {
+  return kind === 'count' || kind === 'clear';
+}
+
+/** Returns a plan that goes on with `plan` if no application has a key in database 0, and else with `other`. */
+export function unlessAppStores(plan: Ask, other: () => Ask): Ask {
+  const choose = (answer: Answer): Ask => (isEmptyPage(answer) ? plan : other());
+
+  return { ...ask(keysOf(appStoresIn(0), 1), renderAnswer), ownKeys: [], next: () => undefined, choose };
+}
+
+function isEmptyPage(answer: Answer): boolean {
+  return answer.kind === 'rows' && answer.rows.length === 0;
+}
+
+/** Like `whole`, without the stores of applications. */
+function* own(kind: 'count' | 'clear', client: Client, database: number): Generator<Command, Answer, Answer> {
+  if (client.space !== '' || client.isScript) return yield* whole(kind, client, database);
+
+  if (isEmptyPage(yield keysOf(appStoresIn(database), 1))) {
+    const answer = yield* whole(kind, client, database);
+    if (answer.kind !== 'notDone') return answer;
+  }
+
+  return yield* pageByPage(kind, prefixRange(client.prefixOf(database)));
 }
 
 function* whole(kind: 'count' | 'clear', client: Client, database: number): Generator<Command, Answer, Answer> {
@@ -68,15 +103,22 @@ function* whole(kind: 'count' | 'clear', client: Client, database: number): Gene
   return yield database === 0 ? { kind } : { kind: `${kind}Cell`, ...range };
 }
 
-/** Returns the answer that `count` or `clear` would give for a range. */
+/** Returns the answer that `count` or `clear` would give for a range, without the stores of applications in it. */
 export function* pageByPage(kind: 'count' | 'clear', range: Range): Generator<SimpleCommand, SimpleAnswer, Answer> {
+  let value = 0;
+  for (const part of withoutAppStores(range)) value += yield* pagesOf(kind, part);
+
+  return kind === 'count' ? { kind: 'integer', value } : { kind: 'ok', version: 0 };
+}
+
+/** Returns the number of keys. */
+function* pagesOf(kind: 'count' | 'clear', range: Range): Generator<SimpleCommand, number, Answer> {
   for (let from = range.from, sum = 0; ;) {
     const page = yield keysOf({ from, to: range.to }, rangeRowsMax);
     const keys = page.kind === 'rows' ? page.rows.map(({ key }) => key) : [];
     sum += keys.length;
     if (kind === 'clear' && keys.length > 0) yield { kind: 'delete', keys };
-    if (page.kind !== 'rows' || !page.more)
-      return kind === 'count' ? { kind: 'integer', value: sum } : { kind: 'ok', version: 0 };
+    if (page.kind !== 'rows' || !page.more) return sum;
     from = keyAfter(keys.at(-1)!);
   }
 }

@@ -1,4 +1,13 @@
-import { type Bytes, concatBytes, emptyBytes, type Result, success } from '../../../foundation/base/index.ts';
+import {
+  type Bytes,
+  bytesOfKey,
+  concatBytes,
+  emptyBytes,
+  keyOfBytes,
+  type Result,
+  success,
+} from '../../../foundation/base/index.ts';
+import { withoutAppStores } from '../../../store/command/index.ts';
 import { bytes, bytesKey, type RangeQuery, type Store, type StoreError } from '../index.ts';
 import { deletedPerTransaction } from './limits.ts';
 
@@ -6,7 +15,7 @@ import { deletedPerTransaction } from './limits.ts';
  * Deletes all values of a range, also those that other programs wrote, and returns their number. Sets and other
  * collections remain, because `range` does not list them: delete each of them with `store.delete`. This is not one
  * transaction but several: concurrent readers may see some of the values, and after a failure the rest remains. A value
- * that is written meanwhile may remain.
+ * that is written meanwhile may remain. So do the stores of applications, unless the range lies within them.
  */
 export async function deleteRange<K, V>(
   store: Store<K, V>,
@@ -14,9 +23,22 @@ export async function deleteRange<K, V>(
 ): Promise<Result<number, StoreError>> {
   // The codecs of the store may be unable to decode the keys and values of other programs.
   const { from = emptyBytes, to } = store.asBytes(query).query;
-  // The query may have been made to list a page. Its limit does not apply here.
-  const whole = to === undefined ? { from } : { from, to };
   const all = store.as(bytesKey, bytes);
+  let count = 0;
+
+  // The query may have been made to list a page. Its limit does not apply here.
+  for (const part of withoutAppStores({ from: keyOfBytes(from), to: to && keyOfBytes(to) })) {
+    const end = part.to === undefined ? undefined : { to: bytesOfKey(part.to) };
+    const deleted = await deleteSlices(all, { from: bytesOfKey(part.from), ...end });
+    if (!deleted.ok) return deleted;
+
+    count += deleted.value;
+  }
+
+  return success(count);
+}
+
+async function deleteSlices(all: Store<Bytes, Bytes>, whole: RangeQuery<Bytes>): Promise<Result<number, StoreError>> {
   let count = 0;
 
   for (let rest: RangeQuery<Bytes> = whole; ;) {

@@ -200,6 +200,14 @@ test('a range of any length is deleted, and its neighbours stay', async () => {
   expect(await keysOf(store)).toEqual([['new', 1]]);
 });
 
+test('DB-3: a range around the stores of applications is deleted without them', async () => {
+  const store = openStore();
+  for (const key of ['a', 'selfman:store:shop.data:cart', 'z']) good(await store.put(key, '1'));
+
+  expect(good(await deleteRange(store, {}))).toBe(2);
+  expect(good(await deleteRange(store, { prefix: 'selfman:store:shop.' }))).toBe(1);
+});
+
 test('pages continue from a token, without state in between', async () => {
   const keys = tupleKey<readonly [string, number]>();
   const store = openStore().as(keys, json<number>());

@@ -94,6 +94,8 @@ export class CellByCell {
         break;
       case 'ok':
         break;
+      case 'notDone':
+        return this.#done(reply);
       default:
         return this.#fail(reply);
     }

@@ -1,8 +1,10 @@
-import { type Bytes, bytesOfText, type Key, unreachable } from '../../../foundation/base/index.ts';
+import { type Bytes, bytesOfText, type Key, levelFor, unreachable } from '../../../foundation/base/index.ts';
 import {
   addIntegers,
+  appStoresIn,
   type CommandOf,
   type Condition,
+  databaseCount,
   type Problem,
   parseInteger,
   type SimpleAnswer,
@@ -114,9 +116,19 @@ function executeOnCollection(data: StateData, command: SimpleCommand): SimpleAns
   }
 }
 
+/** DB-3: the sender has found no key of an application, but one may have been written since. */
 function clear(data: StateData): SimpleAnswer {
+  if (data.level >= levelFor.safeDefaults && holdsAppStore(data)) return notDone;
+
   data.clear();
   return done(data);
+}
+
+function holdsAppStore(data: StateData): boolean {
+  for (let database = 0; database < databaseCount; database++)
+    for (const _ of data.liveItems(appStoresIn(database), false, 1)) return true;
+
+  return false;
 }
 
 function put(data: StateData, command: CommandOf<'put'>): SimpleAnswer {

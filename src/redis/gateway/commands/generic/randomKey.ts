@@ -1,7 +1,7 @@
-import { type Key, keyAfter, prefixRange, Random, type Range } from '../../../../foundation/base/index.ts';
+import { type Key, prefixRange, Random, type Range } from '../../../../foundation/base/index.ts';
 import type { Answer, Command } from '../../../../store/command/index.ts';
 import { rangeRowsMax } from '../../../../store/state/index.ts';
-import { rightsOf, usableKeys } from '../../access/accessCheck.ts';
+import { rightsOf } from '../../access/accessCheck.ts';
 import type { Client } from '../../client.ts';
 import type { CommandContext } from '../../commandContext.ts';
 import { randomKeyPageRows, randomKeyStepsMax } from '../../limits.ts';
@@ -9,6 +9,7 @@ import type { Plan } from '../../plan.ts';
 import { Glob } from '../../protocol/glob.ts';
 import type { ReplyWriter } from '../../protocol/replyWriter.ts';
 import type { Request } from '../../protocol/request.ts';
+import { ListedKeys } from '../listedKeys.ts';
 import { askAll, type Questions } from '../questions.ts';
 import { rendererOf } from '../render.ts';
 import { keysOf } from '../wholeSpace.ts';
@@ -17,7 +18,8 @@ type Reads<T> = Generator<Command, T, Answer>;
 
 export function planRandomKey(_request: Request, client: Client, { users, world }: CommandContext): Plan {
   const random = client.random ?? new Random(world.entropy.u32());
-  const mayUse = usableKeys(client, users);
+  const listed = new ListedKeys(client, users, '');
+  const mayUse = (key: Key): boolean => listed.has(key);
   const patterns = users === undefined ? ['*'] : (rightsOf(client, users)?.user.keys ?? []);
   const prefixes = random.shuffle([...new Set(patterns.map((pattern) => Glob.of(pattern)?.prefix ?? ''))]);
   const say = (reply: ReplyWriter, keys: readonly Key[]): void =>
@@ -35,7 +37,7 @@ export function planRandomKey(_request: Request, client: Client, { users, world 
     for (const prefix of prefixes) {
       const sample = yield* sampleOf(prefixRange(prefix), random);
       found = sample.filter(mayUse);
-      if (found.length === 0 && sample.length > 0) found = yield* firstUsable(prefixRange(prefix), mayUse);
+      if (found.length === 0 && sample.length > 0) found = yield* firstUsable(prefixRange(prefix), listed);
       if (found.length > 0) return;
     }
   }
@@ -83,12 +85,12 @@ function* sampleOf(whole: Range, random: Random): Reads<Key[]> {
 }
 
 /** For a user with a pattern such as `*:public`, whose keys do not lie together. */
-function* firstUsable({ from, to }: Range, mayUse: (key: Key) => boolean): Reads<Key[]> {
+function* firstUsable({ from, to }: Range, listed: ListedKeys): Reads<Key[]> {
   for (;;) {
     const page = yield keysOf({ from, to }, rangeRowsMax);
     const keys = keysIn(page);
-    const usable = keys.filter(mayUse);
+    const usable = keys.filter((key) => listed.has(key));
     if (usable.length > 0 || page.kind !== 'rows' || !page.more) return usable;
-    from = keyAfter(keys.at(-1)!);
+    from = listed.after(keys.at(-1)!);
   }
 }
