@@ -252,7 +252,7 @@ test('a policy begins regular backups, and keys and policy come back from one of
   const isBackup = (name: string): boolean => /^selfman-[-\dT]+Z\.backup$/.test(name);
   const name = await until('a regular backup', async () => readdirSync(folder).find(isBackup));
   await client.flushall();
-  writeFileSync(document, 'scrub: 7 h\n');
+  writeFileSync(document, 'scrub: 7 h\nbackup: none\n');
   expect((await selfman('policy', 'set', document)).code).toBe(0);
   const { said } = await selfman('restore', join(folder, name), '--with-system');
   expect(said).toMatch(/Restored 1 key in .*\nRestored \d+ records? of the system\.\n$/);

@@ -58,7 +58,7 @@ test('a failed backup is reported by one peer, and resolved by the next complete
     ['firing', 'a'],
     ['resolved', 'a'],
   ]);
-  await setPolicy();
+  await setPolicy('backup: none');
 });
 
 test('a release that is rolled back, and a certificate that cannot be ordered', slow, async () => {

@@ -183,6 +183,9 @@ test('the policy is checked, compared and set, and a backup is downloaded', asyn
   await ui.picture('policy');
 
   await ui.page.getByRole('button', { name: 'Apply' }).click();
+  await ui.sees('The document leaves out alerts');
+  await editor.fill('goals:\n  cpu: 95%\nalerts: none');
+  await ui.page.getByRole('button', { name: 'Apply' }).click();
   await ui.sees('alerts.webhook', ui.page.getByRole('dialog'));
   await ui.answer();
   await ui.outcome('Version 2 of the policy is stored');

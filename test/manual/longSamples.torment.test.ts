@@ -59,7 +59,7 @@ test('a database', async () => {
   // The backups must reach back to its time.
   await reader.checkEventually('long/restore');
   await reader.run('selfman backups now');
-  await reader.setPolicy({});
+  await reader.setPolicy({ backup: 'none' });
 });
 
 test('videos', async () => {

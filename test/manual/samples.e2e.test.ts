@@ -47,12 +47,12 @@ test('alerts', async () => {
 });
 
 test('backups', async () => {
-  await reader.setPolicy({ backup: { repository: `${reader.folder}/backups` } });
+  await reader.setPolicy({ backup: { repository: `${reader.folder}/backups` }, alerts: 'none' });
   await reader.run('selfman backups now && selfman backups key > recovery.json');
   await reader.checkEventually('backups');
 
   // The test restore of a database would take longer than all samples together.
-  await reader.setPolicy({});
+  await reader.setPolicy({ backup: 'none' });
 });
 
 test('the first release', async () => {

@@ -127,7 +127,7 @@ test('only users who may set the policy can read its URLs, here or in other repo
     expect(readable, user.name).toEqual(maySet ? expect.arrayContaining(['/policy', '/policy?text']) : []);
   }
 
-  await setPolicy('{}');
+  await setPolicy('alerts: none');
 });
 
 test('every subcommand has an entry', async () => {

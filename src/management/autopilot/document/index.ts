@@ -3,9 +3,10 @@
 export { documentOf } from './documentText.ts';
 export { sleepTime } from './fields.ts';
 export { domainPattern, duration, type Notation, size } from './notation.ts';
-export { parsePolicy } from './parsePolicy.ts';
+export { parsePolicy, readPolicy } from './parsePolicy.ts';
 export { withoutFences } from './pastedText.ts';
 export { type Problem, quoted, textOfProblem } from './problem.ts';
+export { missingLinesOf, type ReadPolicy, withProtectionsOf } from './protections.ts';
 export { maskedDocument, maskedSettings } from './secrets.ts';
 export { changesBetween, settingsReport } from './settingsReport.ts';
 export { similarTo } from './suggestion.ts';

@@ -1,5 +1,5 @@
 import { type Document, isAlias, isMap, isScalar, isSeq, type Node, type YAMLMap } from 'yaml';
-import { failure, type Result } from '../../../foundation/base/index.ts';
+import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { locationOf } from '../../backup/index.ts';
 import {
   defaultSettings,
@@ -13,6 +13,7 @@ import { type Field, fieldNamed, fields, groups } from './fields.ts';
 import { backupEveryMs, backupsKept, problemsMax } from './limits.ts';
 import { plainYaml } from './pastedText.ts';
 import { type Problem, quoted } from './problem.ts';
+import { protectedGroups, protectedPaths, type ReadPolicy } from './protections.ts';
 import { maskedHeading } from './secrets.ts';
 import { similarName } from './suggestion.ts';
 import { exampleIn } from './template.ts';
@@ -23,6 +24,13 @@ const maskedProblem =
 
 /** The settings that a document gives a value, or all its problems, in the order of their lines. */
 export function parsePolicy(text: string): Result<GivenSettings, readonly Problem[]> {
+  const read = readPolicy(text);
+
+  return read.ok ? success(read.value.values) : read;
+}
+
+/** Like `parsePolicy`, with the names that the document has. */
+export function readPolicy(text: string): Result<ReadPolicy, readonly Problem[]> {
   const maskedLine = plainYaml(text).split('\n').indexOf(maskedHeading) + 1;
   if (maskedLine > 0) return failure([{ line: maskedLine, column: 1, text: maskedProblem }]);
 
@@ -37,14 +45,16 @@ class PolicyReader {
   /** Where each name was found: an offset in the text. */
   readonly #places = new Map<string, number>();
   readonly #values = new Map<SettingPath, SettingValue>();
+  readonly #ended = new Set<string>();
 
   constructor(source: YamlSource) {
     this.#source = source;
     this.#document = source.documents[0]!;
   }
 
-  read(): { readonly value: GivenSettings; readonly problems: readonly Problem[] } {
+  read(): { readonly value: ReadPolicy; readonly problems: readonly Problem[] } {
     this.#readGroup('', this.#document.contents);
+    this.#checkEnded();
     this.#checkBackup();
     this.#checkRepository();
     this.#checkDns();
@@ -52,7 +62,8 @@ class PolicyReader {
 
     const shown = this.#problems.toSorted((a, b) => a.at - b.at).slice(0, problemsMax);
     const problems = shown.map(({ at, describe }) => this.#source.problemAt(at, describe()));
-    return { value: unflatten(this.#values), problems: [...this.#source.syntaxProblems, ...problems] };
+    const value = { values: unflatten(this.#values), named: new Set(this.#places.keys()), ended: this.#ended };
+    return { value, problems: [...this.#source.syntaxProblems, ...problems] };
   }
 
   #report(at: number, describe: () => string): void {
@@ -72,9 +83,15 @@ class PolicyReader {
       const name = (group === '' ? '' : `${group}.`) + textOf(key);
       const node = isAlias(value) ? (value.resolve(this.#document) ?? value) : value;
       const field = fieldNamed(name);
-      if (this.#places.has(name)) this.#report(at, () => `${quoted(name)} is there twice. Remove one of them.`);
-      this.#places.set(name, at);
+      if (this.#places.has(name) || this.#ended.has(name))
+        this.#report(at, () => `${quoted(name)} is there twice. Remove one of them.`);
 
+      if (canEnd(name) && textOf(node).trim() === 'none') {
+        this.#ended.add(name);
+        continue;
+      }
+
+      this.#places.set(name, at);
       if (field !== undefined) this.#readValue(...field, node, startOf(value ?? key));
       else if (group === '' && groups.includes(name)) this.#readGroup(name, node);
       else if (!this.#source.isMisread) this.#report(at, () => unknownName(name));
@@ -86,6 +103,14 @@ class PolicyReader {
     const value = text === undefined ? undefined : field.notation.parse(text);
     if (value !== undefined) this.#values.set(path, value);
     else if (!this.#document.errors.some(({ pos }) => pos[0] === at)) this.#report(at, () => invalidValue(field, node));
+  }
+
+  #checkEnded(): void {
+    for (const [name, at] of this.#places) {
+      const [group = ''] = name.split('.');
+      if (group !== name && this.#ended.has(group))
+        this.#report(at, () => `${quoted(name)} contradicts ${group}: none. Remove one of them.`);
+    }
   }
 
   #checkBackup(): void {
@@ -149,6 +174,10 @@ class PolicyReader {
         `Invalid ${merge.name}: ${said}, so merged cells would be split again. Use at most ${merge.notation.print(most)}.`,
     );
   }
+}
+
+function canEnd(name: string): boolean {
+  return protectedGroups.includes(name) || protectedPaths.some((path) => fields[path].name === name);
 }
 
 function startOf(node: Node | null): number {

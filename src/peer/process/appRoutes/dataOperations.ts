@@ -1,6 +1,12 @@
 import { Readable } from 'node:stream';
-import { bytesOfKey, parse, type Result } from '../../../foundation/base/index.ts';
-import { parsePolicy, textOfProblem } from '../../../management/autopilot/document/index.ts';
+import { bytesOfKey, parse, type Result, success } from '../../../foundation/base/index.ts';
+import {
+  documentOf,
+  parsePolicy,
+  textOfProblem,
+  withProtectionsOf,
+} from '../../../management/autopilot/document/index.ts';
+import type { GivenSettings } from '../../../management/autopilot/index.ts';
 import { PieceReader, type SystemRecord } from '../../../management/backup/index.ts';
 import { bytes, bytesKey } from '../../../sdk/client/index.ts';
 import type { PinReply } from '../../../store/cell/index.ts';
@@ -8,7 +14,7 @@ import { systemRecords } from '../../../store/records/index.ts';
 import { logProgress } from '../../../store/state/index.ts';
 import { backupStream } from '../backups/index.ts';
 import { progressBytesMax } from '../changeLog/index.ts';
-import { pinMsMax, recordsBytesMax, watchBeginMs } from '../core/limits.ts';
+import { pinMsMax, policyMsMax, recordsBytesMax, watchBeginMs } from '../core/limits.ts';
 import type { Root } from '../core/root.ts';
 import { withTimeLimit } from '../core/timeLimit.ts';
 import {
@@ -142,9 +148,34 @@ async function restore(peer: PeerServices, records: readonly SystemRecord[], isC
 
   let stored: Result<unknown, string> = await restoreRecords(peer.root, others, peer.seal);
   if (stored.ok && peer.security !== undefined) stored = await peer.security.reseal();
-  if (stored.ok && policy !== undefined && !isCheck) stored = await peer.policy.write(document, values.value);
-  if (!stored.ok) return reply(`The records of the system cannot be restored: ${stored.error}. Try again later.`, 503);
-  return reply(isCheck ? 'The records can be restored.' : ['The records are restored.', ...warnings].join('\n'));
+
+  const hasPolicy = stored.ok && policy !== undefined && !isCheck;
+  const notes = hasPolicy ? await restorePolicy(peer, document, values.value) : success([]);
+  if (!stored.ok) return notRestored(stored.error);
+  if (!notes.ok) return notRestored(notes.error);
+  if (isCheck) return reply('The records can be restored.');
+
+  return reply(['The records are restored.', ...warnings, ...notes.value].join('\n'));
+}
+
+function notRestored(reason: string): Response {
+  return reply(`The records of the system cannot be restored: ${reason}. Try again later.`, 503);
+}
+
+/** A policy from a backup ends no backups, alerts or DNS that this system has. Returns the lines for the operator. */
+async function restorePolicy(
+  { policy }: PeerServices,
+  document: string,
+  restored: GivenSettings,
+): Promise<Result<readonly string[], string>> {
+  const current = await policy.read(policyMsMax);
+  if (!current.ok) return current;
+
+  const { values, kept } = withProtectionsOf(current.value?.values ?? {}, restored);
+  const stored = await policy.write(kept.length === 0 ? document : documentOf(values, []), values);
+  if (!stored.ok) return stored;
+
+  return success(kept.length === 0 ? [] : [`The policy keeps its present settings for ${kept.join(', ')}.`]);
 }
 
 function recordsIn(body: Uint8Array): readonly SystemRecord[] | undefined {

@@ -60,6 +60,20 @@ test('a policy holds for the cells of a running peer and after its restart, and 
   await again.stop();
 });
 
+test('a document cannot end backups or alerts by leaving them out', async () => {
+  const peer = await start('a');
+  const first = `backup: { folder: ${data}, keep: 1 }\nalerts: { webhook: "http://${peer.http}/hook" }\n`;
+  await ask(peer, '/policy', first);
+
+  for (const path of ['/policy', '/policy?check'])
+    expect(await ask(peer, path, 'scrub: 5 h')).toEqual([409, expect.stringContaining('backup: none\nalerts: none')]);
+  expect(await ask(peer, '/policy?text')).toEqual([200, first]);
+
+  expect((await ask(peer, '/policy', 'backup: none\nalerts: none'))[0]).toBe(200);
+  expect(await settingsOf(peer)).toMatchObject({ 'backup.folder': 'none, default', 'alerts.webhook': 'none, default' });
+  await peer.stop();
+});
+
 test('an invalid document changes nothing, and the answer has all its problems', async () => {
   const peer = await start('a');
   const lines = [

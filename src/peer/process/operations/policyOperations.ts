@@ -3,7 +3,9 @@ import {
   changesBetween,
   maskedDocument,
   maskedSettings,
-  parsePolicy,
+  missingLinesOf,
+  type ReadPolicy,
+  readPolicy,
   settingsReport,
   template,
   textOfProblem,
@@ -66,49 +68,67 @@ export const policyOperations: readonly Operation[] = [
     keys: 'all',
     input: { check: flag, test: flag, version: wholeNumber },
     summary:
-      'Makes the body the policy of all peers. `check` only lists the changes, and `test` the actions that the loops would have taken in the last day. 400 names every problem with its line. 409 if `version` is given and the stored policy has another one',
+      'Makes the body the policy of all peers. `check` only lists the changes, and `test` the actions that the loops would have taken in the last day. 400 names every problem with its line. 409 if `version` is given and the stored policy has another one, or if the document would end backups, alerts or DNS by leaving them out',
     async run(peer, { check, test, version }, { req }) {
       const text = await textIn(req.raw.body);
       if (!text.ok) return reply(text.error, 400);
       if (text.value.trim() === '') return reply(empty, 400);
 
-      const values = parsePolicy(text.value);
-      if (!values.ok) return reply(values.error.map(textOfProblem).join('\n'), 400);
-      if (values.value.backup?.repository !== undefined && !(await reachesLevel(peer.root, levelFor.repository)))
+      const document = readPolicy(text.value);
+      if (!document.ok) return reply(document.error.map(textOfProblem).join('\n'), 400);
+
+      const { values } = document.value;
+      if (values.backup?.repository !== undefined && !(await reachesLevel(peer.root, levelFor.repository)))
         return reply('backup.repository needs version 0.5.0 on all peers. Upgrade them first.', 409);
-      if (hasLastingBackups(values.value) && !(await reachesLevel(peer.root, levelFor.lastingBackups)))
+      if (hasLastingBackups(values) && !(await reachesLevel(peer.root, levelFor.lastingBackups)))
         return reply(
           'backup.protect, weekly and monthly need the current version on all peers. Upgrade them first.',
           409,
         );
-      if (values.value.dnsProvider !== undefined && !(await reachesLevel(peer.root, levelFor.resourceLoops)))
+      if (values.dnsProvider !== undefined && !(await reachesLevel(peer.root, levelFor.resourceLoops)))
         return reply('dns.provider needs version 0.6.0 on all peers. Upgrade them first.', 409);
-      if (values.value.maintenanceMode === 'act' && !(await reachesLevel(peer.root, levelFor.maintenance)))
+      if (values.maintenanceMode === 'act' && !(await reachesLevel(peer.root, levelFor.maintenance)))
         return reply('maintenance.mode: act needs the current version on all peers. Upgrade them first.', 409);
-      if (values.value.proxies !== undefined && !(await reachesLevel(peer.root, levelFor.policyProxies)))
+      if (values.proxies !== undefined && !(await reachesLevel(peer.root, levelFor.policyProxies)))
         return reply('proxies needs the current version on all peers. Upgrade them first.', 409);
-      if (values.value.alertEmail !== undefined && !(await reachesLevel(peer.root, levelFor.mailAlerts)))
+      if (values.alertEmail !== undefined && !(await reachesLevel(peer.root, levelFor.mailAlerts)))
         return reply('alerts.email needs the current version on all peers. Upgrade them first.', 409);
-      if (
-        (values.value.updateMode ?? values.value.updateExceptions) &&
-        !(await reachesLevel(peer.root, levelFor.updates))
-      )
+      if ((values.updateMode ?? values.updateExceptions) && !(await reachesLevel(peer.root, levelFor.updates)))
         return reply('updates need the current version on all peers. Upgrade them first.', 409);
 
-      if (test) return dryRun(peer, values.value);
-      if (check) {
-        const current = await peer.policy.read(policyMsMax);
-        return current.ok ? reply(listOfChanges(current.value?.values, values.value)) : unavailable(current.error);
-      }
+      if (test) return dryRun(peer, values);
 
-      const stored = await peer.policy.write(text.value, values.value, version);
+      const current = await peer.policy.read(policyMsMax);
+      if (!current.ok) return unavailable(current.error);
+
+      const { version: checked = 0, text: before, values: old = {} } = current.value ?? {};
+      if (version !== undefined && version !== checked && before !== text.value) return reply(conflict, 409);
+
+      const omission = omissionIn(document.value, old);
+      if (omission !== undefined) return reply(omission, 409);
+      if (check) return reply(listOfChanges(old, values));
+
+      const stored = await peer.policy.write(text.value, values, checked);
       if (!stored.ok) return unavailable(stored.error);
       if (stored.value === 'conflict') return reply(conflict, 409);
 
-      return reply([textOfChange(stored.value), ...(await exceptionWarnings(peer, values.value))].join('\n'));
+      return reply([textOfChange(stored.value), ...(await exceptionWarnings(peer, values))].join('\n'));
     },
   }),
 ];
+
+/** Returns the refusal of a document that would end a protection without saying so. */
+function omissionIn(document: ReadPolicy, before: GivenSettings): string | undefined {
+  const lines = missingLinesOf(before, document);
+  if (lines.length === 0) return undefined;
+
+  const names = lines.map((line) => line.split(':')[0]).join(', ');
+  return [
+    `The document leaves out ${names}, which the policy has now. Nothing was changed.`,
+    'To keep that, start from the output of selfman policy --text. To give it up, add to the document:',
+    ...lines,
+  ].join('\n');
+}
 
 /** The application that was meant would be updated like all others. */
 async function exceptionWarnings(
