@@ -524,6 +524,11 @@ export const appFields: FieldTable<Open<Omit<AppFile, 'services' | 'jobs'>>> = {
 
 /** The settings that only `x-selfman` has. They guide the Compose reader, and are not stored. */
 export const composeFields: Readonly<Record<string, FieldHelp>> = {
+  public: {
+    example: 'true',
+    default: '`false`',
+    help: '`true` opens the service to everyone, although [a label guards it](compose.md#labels-that-guard-a-service).',
+  },
   store: {
     example: 'false',
     default: 'chosen by the image and its settings',

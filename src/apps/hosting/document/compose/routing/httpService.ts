@@ -25,6 +25,12 @@ export function isMeantForVisitors(draft: Draft): boolean {
   return hasHint(draft) || (openPortOf(draft) ?? (draft.remembered.followsHints && tlsPortOf(draft))) !== undefined;
 }
 
+function isGuarded(draft: Draft): boolean {
+  const { guard, users } = followedLabelsOf(draft) ?? {};
+
+  return (guard ?? users) !== undefined;
+}
+
 /** Each sign outweighs all later ones. Applications from before version 0.6.0 keep their choice, so some do not count there. */
 function rankOf(draft: Draft, drafts: readonly Draft[]): number {
   const { service, container, ports, remembered } = draft;
@@ -33,7 +39,7 @@ function rankOf(draft: Draft, drafts: readonly Draft[]): number {
 
   const signs = [
     !isToolImage(container.source),
-    followedLabelsOf(draft)?.guard === undefined || !drafts.some(isMeantForVisitors),
+    !isGuarded(draft) || drafts.every((one) => isGuarded(one) || !isMeantForVisitors(one)),
     isNew && tlsPortOf(draft) !== undefined,
     isNew && path === '/',
     hasHint(draft),

@@ -1,7 +1,8 @@
 /** The settings by which Traefik, caddy-docker-proxy and nginx-proxy find a container. */
+import type { AuthUser } from '../../../service/index.ts';
 import { type ServiceAddresses, splitAddresses } from '../../givenAddresses.ts';
 import { parsePort } from '../../readers/tcpFields.ts';
-import { at, membersOf } from '../model/setting.ts';
+import { at, membersOf, type Setting } from '../model/setting.ts';
 import type { Draft } from '../service/draft.ts';
 import {
   addressesInLabels,
@@ -13,10 +14,13 @@ import {
   matcherPattern,
   wordsIn,
 } from './labelAddresses.ts';
+import { loginInLabels, optionsOf } from './labelLogins.ts';
 
 export interface ProxyLabels extends ServiceAddresses {
   /** A label that may keep visitors out, and that the ingress does not apply. */
   readonly guard: string | undefined;
+  /** The users of a login that the ingress applies. */
+  readonly users: readonly AuthUser[] | undefined;
   /** They name only hosts for one machine, or hosts that are no plain names. Then they make nothing public. */
   readonly isLocal: boolean;
 }
@@ -27,8 +31,15 @@ const portLabels = /^traefik\.http\.services\..*\.loadbalancer\.server\.port$|^c
 const publicEntryPoints = /^(\s*(web|web-?secure|https?)\s*(,|$))+$/;
 
 /** Returns undefined if a service has none. */
-export function proxyLabelsOf({ definition, environment }: Draft): ProxyLabels | undefined {
-  const labels = labelsIn(definition);
+export function proxyLabelsOf(draft: Draft): ProxyLabels | undefined {
+  const labels = allLabelsOf(draft);
+
+  return labels && draft.isForEveryone ? { ...labels, guard: undefined, users: undefined } : labels;
+}
+
+function allLabelsOf({ definition, environment, model }: Draft): ProxyLabels | undefined {
+  const written = labelsIn(definition);
+  const labels = inLowerCase(written);
   const valuesOf = (pattern: RegExp): string[] =>
     [...labels].flatMap(([name, value]) => (pattern.test(name) ? value : []));
   const variable = (name: string): string[] => [environment.get(name)?.text ?? []].flat();
@@ -36,8 +47,14 @@ export function proxyLabelsOf({ definition, environment }: Draft): ProxyLabels |
   const rules = isTraefikOff(labels) ? [] : valuesOf(/^traefik\.http\.routers\.[^.]+\.rule$/);
   const hosts = wordsIn([...argumentsIn(rules, 'Host'), ...valuesOf(/^caddy(_\d+)?$/), ...variable('VIRTUAL_HOST')]);
 
-  const isForLan = variable('NETWORK_ACCESS').includes('internal');
-  const guard = isForLan ? 'NETWORK_ACCESS' : [...labels].find(([name, value]) => isGuard(name, value, labels))?.[0];
+  const services = hosts.length + rules.length === 0 ? [definition] : membersOf(at(model, 'services'));
+  const ofProject = inLowerCase(services.flatMap((service) => [...labelsIn(service)]));
+  const { users, rest = labels } = loginInLabels(written, labels, ofProject) ?? {};
+
+  const guard =
+    (variable('NETWORK_ACCESS').includes('internal') ? 'NETWORK_ACCESS' : undefined) ??
+    [...rest].find(([name, value]) => isGuard(name, value, ofProject))?.[0] ??
+    (rules.length > 0 ? guardOfEntryPoints(services, ofProject) : undefined);
   if (hosts.length + rules.length === 0 && guard === undefined) return undefined;
 
   const domains = hosts.map(domainOf).filter(isPublicDomain);
@@ -51,7 +68,7 @@ export function proxyLabelsOf({ definition, environment }: Draft): ProxyLabels |
   const addresses = routingGuard === undefined ? undefined : addressesInLabels(labels);
   if (addresses !== undefined) {
     const [main] = addresses.toSorted((a, b) => a.path.length - b.path.length);
-    return { ...splitAddresses(addresses, main!), guard, isLocal: false };
+    return { ...splitAddresses(addresses, main!), guard, users, isLocal: false };
   }
 
   return {
@@ -60,6 +77,7 @@ export function proxyLabelsOf({ definition, environment }: Draft): ProxyLabels |
     port: parsePort(ports[0] ?? ''),
     extraAddresses: undefined,
     guard: guard ?? routingGuard,
+    users,
     isLocal: guard === undefined && hosts.length > 0 && domains.length === 0,
   };
 }
@@ -87,14 +105,27 @@ function routingGuardOf(paths: readonly string[], ports: readonly string[]): str
 }
 
 /** The labels for Swarm are still a list. */
-function labelsIn(definition: Draft['definition']): Labels {
+function labelsIn(definition: Setting): Labels {
   const groups = [at(definition, 'labels'), at(definition, 'deploy', 'labels')];
   const pairs = groups.flatMap((group) => [
     ...membersOf(group).map(({ key, text }) => [key, text]),
     ...(group?.items ?? []).map(({ text = '' }) => text.split(/=(.*)/s)),
   ]);
 
-  return new Map(pairs.map(([name = '', value = '']) => [name.toLowerCase(), value]));
+  return new Map(pairs.map(([name = '', value = '']) => [name, value]));
+}
+
+function inLowerCase(labels: Iterable<readonly [string, string]>): Labels {
+  return new Map([...labels].map(([name, value]) => [name.toLowerCase(), value]));
+}
+
+/** An option of Traefik can put a middleware before all routers. */
+function guardOfEntryPoints(services: readonly Setting[], labels: Labels): string | undefined {
+  const commands = services.flatMap((service) => at(service, 'command') ?? []);
+  const words = commands.flatMap(({ items, text = '' }) => items?.map((item) => item.text ?? '') ?? text.split(/\s+/));
+  const options = words.map((word) => /^(--entrypoints\.[^.]+\.http\.middlewares)=(.*)/i.exec(word) ?? []);
+
+  return options.find(([, , list = '']) => !wordsIn([list]).every((one) => isHarmless(one, labels)))?.[1];
 }
 
 /** Only what is known to be harmless counts as that. A middleware from elsewhere may well be a login. */
@@ -115,8 +146,7 @@ function isGuard(name: string, value: string, labels: Labels): boolean {
 }
 
 function isHarmless(middleware: string, labels: Labels): boolean {
-  const start = `traefik.http.middlewares.${middleware.toLowerCase().replace(/@docker$/, '')}.`;
-  const settings = [...labels.keys()].filter((name) => name.startsWith(start));
+  const options = optionsOf(middleware, labels);
 
-  return settings.length > 0 && settings.every((name) => harmlessMiddlewares.test(name.slice(start.length)));
+  return options.length > 0 && options.every((option) => harmlessMiddlewares.test(option));
 }

@@ -126,7 +126,7 @@ test('an application of an earlier version follows no label', () => {
 });
 
 test('the same options give the same routes again, and a service with a login is not the main one', () => {
-  const services = `a: { image: a, expose: [81], labels: { ${rule}, traefik.http.routers.a.middlewares: login } }, b: { image: b, ports: [80] }`;
+  const services = `a: { image: a, expose: [81], labels: { ${rule}, traefik.http.routers.a.middlewares: login }, x-selfman: { basic_auth: { b: { secret: B } } } }, b: { image: b, ports: [80] }`;
   const options = ['a=admin.example.org', 'example.org'];
   const { remembered } = planOf(services, options);
 
@@ -201,12 +201,43 @@ test.each([
   ]);
 });
 
-test('the login of a proxy gets a warning that names basic_auth, until the service has that', () => {
-  const labels = `labels: { ${rule}, traefik.http.routers.a.middlewares: login }`;
-  const notesWith = (keys) => read(`a: { image: a, expose: [80], ${labels}, ${keys} }`, ['a=example.org']).notes;
+const hash = '$apr1$Qx7.tR2a$0cyjA5i2UrS236mXkaJo91';
+const escapedHash = hash.replaceAll('$', '$$$$');
+const login = (option = 'users') => `traefik.http.middlewares.m.basicAuth.${option}: "Ann:${escapedHash}"`;
+const usesLogin = `${rule}, traefik.http.routers.a.middlewares: m@docker`;
+const labelled = (labels, keys = '') => `a: { image: a, expose: [80], labels: { ${labels} }, ${keys} }`;
 
-  expect(notesWith('')).toEqual([expect.stringMatching(/open to everyone.*basic_auth/)]);
-  expect(notesWith('x-selfman: { basic_auth: { b: { secret: B } } }')).toEqual([]);
+test.each([
+  labelled(`${usesLogin}, ${login()}`),
+  labelled(`${usesLogin}, ${login()}, ${rule.replace('.a.', '.plain.')}`),
+  `${labelled(usesLogin)}, proxy: { image: b, labels: { ${login()} } }`,
+  labelled(`caddy: own.example.org, caddy.basic_auth: "*", caddy.basic_auth.Ann: "${escapedHash}"`),
+])('the login in %s becomes basic_auth (GUARD-1)', (services) => {
+  for (const options of [[], ['example.org']])
+    expect(planOf(services, options).services[0]).toMatchObject({ path: '/', basicAuth: [{ name: 'Ann', hash }] });
+});
+
+test.each([
+  usesLogin,
+  `${usesLogin}, ${login('usersFile')}`,
+  `${usesLogin}, traefik.http.middlewares.m.basicauth.users: "ann:{SHA}W6ph5Mm5Pz8GgiULbPgzG37mj9g="`,
+  `${usesLogin}, traefik.http.middlewares.m.ipallowlist.sourcerange: 10.0.0.0/8`,
+  `${usesLogin}, ${login()}, ${ruleWithPath('own')}`,
+  `${rule}, traefik.http.routers.a.middlewares: "m, sso@file", ${login()}`,
+  `caddy: own.example.org, caddy.basicauth: /admin/*, caddy.basicauth.ann: "${escapedHash}"`,
+])('a service with %s is refused, until its file has a password or opens it (GUARD-1)', (labels) => {
+  const planWith = (own) => planOf(labelled(labels, `x-selfman: { ${own} }`), ['example.org']).services[0];
+
+  expect(() => planWith('')).toThrow(/open to everyone.*basic_auth.*public: true/);
+  expect(() => planOf(labelled(labels, 'x-selfman: { domains: [example.org] }'))).toThrow('open to everyone');
+  expect(planWith('basic_auth: { b: { secret: B } }').basicAuth).toEqual([{ name: 'b', secret: 'B' }]);
+  expect(planWith('public: true').basicAuth).toBeUndefined();
+});
+
+test('a middleware of an entry point guards all routers (GUARD-1)', () => {
+  const proxy = 'proxy: { image: b, command: [--entryPoints.web.http.middlewares=sso@file] }';
+
+  expect(() => planOf(`${labelled(rule)}, ${proxy}`, ['a=example.org'])).toThrow('cannot apply --entryPoints.web');
 });
 
 const twoServices = 'a: { image: a, expose: [80] }, b: { image: b, expose: [90] }';

@@ -34,7 +34,7 @@ export function routeRequests(
 
   for (const draft of drafts.filter(({ service }) => service.path !== '')) {
     const given = domains.value?.filter(({ service }) => service === draft.service.name) ?? [];
-    if (given.length > 0) warnOfGuard(draft);
+    applyGuard(draft);
     if (given.length > 0 || draft.remembered.followsHints)
       passTlsOn(
         draft,
@@ -155,15 +155,18 @@ function noteOtherPorts(draft: Draft): void {
     );
 }
 
-function warnOfGuard(draft: Draft): void {
+/** GUARD-1: a label that keeps visitors out is applied, or the file says what takes its place. */
+function applyGuard(draft: Draft): void {
   const { service, definition, findings } = draft;
-  const { guard } = proxyLabelsOf(draft) ?? {};
+  if (service.basicAuth !== undefined) return;
 
-  if (guard !== undefined && service.basicAuth === undefined)
-    findings.note(
+  const { guard, users } = proxyLabelsOf(draft) ?? {};
+  if (guard !== undefined)
+    findings.report(
       definition,
-      `warning: ${service.name} is open to everyone, because Selfman does not apply ${guard}. For a password, add basic_auth to x-selfman`,
+      `${service.name} would be open to everyone, because Selfman cannot apply ${guard}. Add x-selfman: { basic_auth: { NAME: { secret: PASSWORD } } }, or x-selfman: { public: true }.`,
     );
+  else if (users !== undefined) service.basicAuth = users;
 }
 
 /** Behind the TLS of the ingress, a proxy with certificates of its own would redirect each request to itself. */

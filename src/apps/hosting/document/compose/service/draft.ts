@@ -31,6 +31,8 @@ export interface Draft extends Surroundings {
   readonly binds: Bind[];
   /** Its file mounts the Docker socket. */
   hasLostSocket?: true;
+  /** Its file says `public: true`, which sets aside the labels that guard it. */
+  isForEveryone?: boolean;
 }
 
 export interface PortMapping {

@@ -5,7 +5,7 @@ import { type FieldValue, listIn } from '../../fieldValue.ts';
 import type { Findings } from '../model/findings.ts';
 import { checkKeys } from '../model/keys.ts';
 import { at, membersOf, type Setting } from '../model/setting.ts';
-import { invalid, textOf } from '../model/values.ts';
+import { flagOf, invalid, textOf } from '../model/values.ts';
 import type { Draft } from './draft.ts';
 
 const rows = Object.entries(serviceFields).flatMap(([key, row]) => (row.isInCompose ? { key, read: row.read } : []));
@@ -13,10 +13,12 @@ const honoured = [...rows.map(({ key }) => key), ...Object.keys(composeFields)].
 const topKeys = Object.keys(resourceFields).join(' ');
 
 /** Reads `x-selfman` with the rows of `selfman.yaml`. */
-export function readOwnKeys(group: Setting, { service, findings }: Draft): void {
+export function readOwnKeys(group: Setting, draft: Draft): void {
+  const { service, findings } = draft;
   checkKeys(group, { honoured, misplaced: { keys: topKeys, place: 'in x-selfman at the top of the file' } }, findings);
 
   if (['port', 'domains', 'check'].some((key) => at(group, key))) service.path = '/';
+  draft.isForEveryone = flagOf(at(group, 'public'));
 
   findings.each(rows, ({ key, read }) => {
     const setting = at(group, key);
