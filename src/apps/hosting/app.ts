@@ -38,7 +38,7 @@ export interface AppPlan {
   readonly commit?: Commit | undefined;
 }
 
-/** Files, settings and secrets together. A rollback restores all three. */
+/** Files, settings and secrets together. */
 export interface Release extends AppPlan {
   /** Counts the releases of an application. */
   readonly number: number;
@@ -53,6 +53,8 @@ export interface Release extends AppPlan {
   /** Its requester, and why it was made. Missing if an older peer has made it. */
   readonly by?: string | undefined;
   readonly cause?: ReleaseCause | undefined;
+  /** The release whose files and settings it has, if a rollback has made it to keep newer secrets. */
+  readonly copyOf?: number | undefined;
   /** Why its last rollout has failed. */
   readonly failure?: string | undefined;
   /** All its instances were ready once. */

@@ -305,14 +305,16 @@ export {
 } from './removal.ts';
 export type { CheckRules } from './rollout/checkRules.ts';
 export { instanceDropsOf } from './rollout/instanceDrops.ts';
+export { servicesGuardedIn, withPresentPasswords } from './rollout/keptPasswords.ts';
 export { checkLeftData, type Data, storesIn, usedStoresOf } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { PathWatch, type Regression, watchedPathOf } from './rollout/pathWatch.ts';
 export { migrationIn, regressionOf, textOfRegression } from './rollout/regression.ts';
 export { withRestartOf } from './rollout/restarts.ts';
+export { type RollbackTarget, rollbackTargetOf } from './rollout/rollbackTarget.ts';
 export { preparationOf, withEndedRollout } from './rollout/rollout.ts';
 export type { InstanceStanding } from './rollout/standing.ts';
-export { type RouteLogin, servicesOpenedBy } from './routeLogins.ts';
+export type { RouteLogin } from './routeLogins.ts';
 export { bucketOf, endOf as bucketEndMs, latencyBuckets, quantile } from './scaling/latency.ts';
 export { unplaceableWithout } from './scaling/spareRoom.ts';
 export {

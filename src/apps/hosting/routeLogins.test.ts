@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { type App, newApp } from './app.ts';
-import { loginsOf, servicesOpenedBy } from './routeLogins.ts';
+import { loginsOf } from './routeLogins.ts';
 
 const basicAuth = [
   { name: 'alice', secret: 'A' },
@@ -29,9 +29,4 @@ test.each([
   [1, 'live', undefined],
 ])('the password of release %i in the phase %s', (guarded, phase, logins) => {
   expect(loginsOf(appWith(guarded, phase), 'web')).toEqual(logins);
-});
-
-test('a rollback names the services that lose their password', () => {
-  expect(servicesOpenedBy(appWith(2, 'live'), 1)).toEqual(['web']);
-  expect(servicesOpenedBy(appWith(1, 'live'), 1)).toEqual([]);
 });

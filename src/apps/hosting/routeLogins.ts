@@ -1,4 +1,5 @@
-import { type App, baseOf, entryOf, releaseOf } from './app.ts';
+import { type App, entryOf } from './app.ts';
+import { guardingReleasesOf } from './rollout/keptPasswords.ts';
 import type { AuthUser } from './service/index.ts';
 
 /** A user that may reach a service. In an order `secret` is sealed, and the peer opens it for its runner. */
@@ -9,10 +10,7 @@ export type RouteLogin = AuthUser;
  * either one holds for both.
  */
 export function loginsOf(app: App, service: string): readonly RouteLogin[] | undefined {
-  const coming = app.rollout === null || app.rollout.phase === 'back' ? [] : [app.rollout.to];
-
-  for (const number of [baseOf(app), app.live, ...coming]) {
-    const { services = [], secrets = {} } = releaseOf(app, number) ?? {};
+  for (const { services, secrets } of guardingReleasesOf(app)) {
     const users = services.find(({ name }) => name === service)?.basicAuth;
     if (users === undefined) continue;
 
@@ -26,12 +24,4 @@ export function loginsOf(app: App, service: string): readonly RouteLogin[] | und
   }
 
   return undefined;
-}
-
-/** Returns the services that have a password now, and none in a release. */
-export function servicesOpenedBy(app: App, release: number): readonly string[] {
-  const open = releaseOf(app, release)?.services.filter(({ basicAuth }) => basicAuth === undefined) ?? [];
-  const guarded = releaseOf(app, app.live)?.services.filter(({ basicAuth }) => basicAuth !== undefined) ?? [];
-
-  return open.map(({ name }) => name).filter((name) => guarded.some((one) => one.name === name));
 }

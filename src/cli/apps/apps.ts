@@ -37,6 +37,11 @@ export async function rollback(name: string, { to, ...flags }: PeerFlags & { rea
   for (const service of opened)
     console.error(`Warning: v${release} has no basic_auth for ${service}, so everyone will reach that service.`);
 
+  for (const service of changed.keptPasswords ?? [])
+    console.log(`${service} keeps its password. A deployment without basic_auth removes it.`);
+
+  if (changed.keptSecrets !== undefined)
+    console.log(`v${release} is a copy of the earlier release with the present ${changed.keptSecrets.join(', ')}.`);
   if (changedSecrets !== undefined)
     console.log(`Warning: v${release} has other values of ${changedSecrets.join(', ')}, or none.`);
   if (newerSecrets !== undefined) console.log(newerSecretsText(name, newerSecrets));

@@ -30,6 +30,7 @@ export function withRelease(
     replaces: app.live,
     by: origin.by,
     cause,
+    copyOf: undefined,
     failure: undefined,
   };
   const phase =

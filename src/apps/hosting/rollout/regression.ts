@@ -5,6 +5,7 @@ import { regressionConfirmMs, releaseWatchMs } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
 import { type Container, hasInstances, isPublic, kindOf, type StoredService } from '../service/index.ts';
 import type { Regression } from './pathWatch.ts';
+import { rollbackTargetOf } from './rollbackTarget.ts';
 
 /** Returns a path that some ingress has seen break with the live release. */
 export function regressionOf({ name, live }: App, hosts: readonly Host[]): Regression | undefined {
@@ -62,8 +63,8 @@ export function undoRegression({ app, hosts, wallMs, ageMs }: AppSnapshot): App 
 
   const undone = { release: live, reason: textOfRegression(regression) };
   const times = { sinceMs: wallMs, beganMs: wallMs };
-  return {
-    ...app,
-    rollout: { to: regression.previous, phase: 'replacing', reason: '', rolledBackBy: 'the system', undone, ...times },
-  };
+  const by = 'the system';
+  const back = rollbackTargetOf(app, { target: releaseOf(app, regression.previous)!, by, nowMs: wallMs });
+
+  return { ...back.app, rollout: { to: back.to, phase: 'replacing', reason: '', rolledBackBy: by, undone, ...times } };
 }

@@ -21,6 +21,7 @@ import { quantile } from '../scaling/latency.ts';
 import { added, type Figures, noFigures, type TrafficHistory } from '../scaling/trafficHistory.ts';
 import { isPublic, type StoredService } from '../service/index.ts';
 import { canPromote, faultOf, isSlower } from './canary.ts';
+import { withAddedPasswords } from './keptPasswords.ts';
 import { canHaveCanary } from './newRelease.ts';
 
 /** The number of consecutive passes in which the canary of each application was too slow. */
@@ -88,7 +89,8 @@ function enter(app: App, rollout: Rollout, phase: RolloutPhase, sinceMs: number,
  */
 export function withEndedRollout(before: App, reason: string, wallMs: number, ready: readonly string[] = []): App {
   const rollout = before.rollout!;
-  const releases = before.releases.map((one) => (one.number === rollout.to ? { ...one, failure: reason } : one));
+  const { releases: guarded } = withAddedPasswords(before);
+  const releases = guarded.map((one) => (one.number === rollout.to ? { ...one, failure: reason } : one));
   const app = { ...before, releases };
 
   if (app.live !== 0) return afterFailure(enter(app, rollout, 'back', wallMs, reason), ready, wallMs);

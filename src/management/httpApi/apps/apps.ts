@@ -191,7 +191,7 @@ export interface AppReport {
 }
 
 /** `secrets` and `domains`: it differs from an earlier release only in those. `copy`: of another application. */
-export type ReleaseCause = 'deployment' | 'secrets' | 'domains' | 'update' | 'database-upgrade' | 'copy';
+export type ReleaseCause = 'deployment' | 'secrets' | 'domains' | 'update' | 'database-upgrade' | 'copy' | 'rollback';
 
 /** The name of a variable, without its value. */
 export interface VariableReport {
@@ -392,7 +392,11 @@ export interface Changed {
   readonly hasKeptSecrets?: true;
   /** The removed application was a preview, so its data is being deleted too. */
   readonly wasPreview?: true;
-  /** The services that lose their `basic_auth` by a rollback. */
+  /** After a rollback: the secrets that keep their present values. `release` is then a copy of the earlier one. */
+  readonly keptSecrets?: readonly string[];
+  /** After a rollback: the services that keep a `basic_auth` which the earlier release lacked. */
+  readonly keptPasswords?: readonly string[];
+  /** The services that lose their `basic_auth` by a rollback at a peer of version 0.7.0 or earlier. */
   readonly opened?: readonly string[];
   /** The addresses and public ports that the application loses. */
   readonly dropped?: readonly string[];

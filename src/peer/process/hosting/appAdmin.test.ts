@@ -126,7 +126,7 @@ test('each rollback returns to the release that served before, and names what th
   }
 });
 
-test('UNDO-1: a rollback names the secrets that it changes, and the next release has the newest ones', async () => {
+test('UNDO-1: the rollback of a change of secrets names them, and the next release has the newest ones', async () => {
   const { admin, finish, read, deployment } = await liveApp('leak');
   for (const values of [
     { KEY: 'leaked', SAME: '1' },
@@ -148,6 +148,33 @@ test('UNDO-1: a rollback names the secrets that it changes, and the next release
   await finish();
   await admin.deploy('leak', deployment);
   expect((await read()).releases.at(-1).secrets).toEqual(secrets);
+});
+
+test('UNDO-3: a rollback keeps a newer secret and a password, and leaves the old values to a restore', async () => {
+  const { admin, finish, read, deployment } = await liveApp('door');
+  const deploy = (more) =>
+    admin.deploy('door', { ...deployment, plan: { ...deployment.plan, services: [{ ...web, ...more }] } });
+  const basicAuth = [{ name: 'ann', secret: 'DOOR' }];
+
+  await admin.storeSecrets('door', { KEY: 'leaked' }, true);
+  await deploy({ secrets: ['KEY'], command: 'old' });
+  await finish();
+  await admin.setSecrets('door', { KEY: 'new', DOOR: 'hush' });
+  await finish();
+  await deploy({ secrets: ['KEY'], basicAuth });
+  await finish();
+
+  const changed = { release: 5, keptSecrets: ['KEY'], keptPasswords: ['web'] };
+  expect((await admin.rollback('door', 2, 'ann', true)).value).toEqual(changed);
+  await finish();
+
+  const { releases, secrets } = await read();
+  expect(releases.at(-1)).toMatchObject({ services: [{ command: 'old', basicAuth }], secrets, copyOf: 2 });
+  expect(releases[1].secrets.KEY).not.toBe(secrets.KEY);
+
+  expect((await admin.rollback('door', 2, 'ann', true)).value.release).toBe(5);
+  await finish();
+  expect((await admin.rollback('door', undefined, 'ann', true)).value.release).toBe(1);
 });
 
 test('a secret returns to its value in the live release, or to none', async () => {

@@ -18,7 +18,6 @@ import {
   isRollingOut,
   isStepIn,
   isUncheckedUpdate,
-  type KeptVersion,
   keeperFor,
   keptReleasesOf,
   keptVersionsOf,
@@ -29,13 +28,14 @@ import {
   predecessorOf,
   type Release,
   type ReleaseContent,
+  type RollbackTarget,
   releaseBytesMax,
   releaseOf,
   releasesKept,
   removalOf,
   requestedOf,
+  rollbackTargetOf,
   runOf,
-  servicesOpenedBy,
   unusedSecrets,
   wasUpdatedSince,
   withCancelledRuns,
@@ -303,8 +303,8 @@ export class AppAdmin {
   }
 
   /**
-   * Returns to an earlier release, with its files, settings and secrets, and ends pending deployments and the runs of
-   * other releases. It never waits. UNDO-1: the secrets for the next release stay the newest ones.
+   * Returns to an earlier release, with its files and settings, and ends pending deployments and the runs of other
+   * releases. It never waits. UNDO-1: the secrets for the next release stay the newest ones.
    * `rolledBackBy`: the requester.
    */
   async rollback(
@@ -313,58 +313,60 @@ export class AppAdmin {
     rolledBackBy: string,
     isAdmin: boolean,
   ): Promise<Result<Changed, string>> {
-    let dropped: readonly string[] = [];
-    let changedSecrets: readonly string[] = [];
-    let keptVersions: readonly KeptVersion[] = [];
+    let effects: Changed = {};
 
     const done = await this.#store.changeInState(name, (state) => {
-      const { placed } = state;
-      const app = existing(name, state.app);
-
-      const target = to === undefined ? earlierReleaseOf(app) : releaseOf(app, to);
-      if (target === undefined)
-        throw new Error(
-          to === undefined
-            ? `${name} has no earlier release that ran`
-            : `${name} has no release v${to}. There are ${app.releases.map(({ number }) => `v${number}`).join(', ')}`,
-        );
+      const before = existing(name, state.app);
+      const target = chosenReleaseOf(before, to);
       if (!isAdmin) refuseOpen(target);
-      dropped = droppedAddresses(app, target);
-      keptVersions = keptVersionsOf(name, target, state.sets);
-      changedSecrets = differingSecrets(
-        secretsAsIn(target, app),
-        secretsAsIn(currentRelease(app) ?? target, app),
-        this.#seal,
-      );
 
-      const nowMs = Date.now();
       const phase = target.wasLive || target.prepare === '' ? 'replacing' : 'preparing';
       refuseBesideData(state, phase === 'preparing');
 
-      const rollout = { to: target.number, phase, sinceMs: nowMs, beganMs: nowMs, reason: '' } as const;
+      const nowMs = Date.now();
+      const back = rollbackTargetOf(before, {
+        target,
+        by: rolledBackBy,
+        nowMs,
+        isSame: (a, b) => this.#seal.isSame(a, b),
+        valuesWith: (release, newer) => withSecretsAsVariables(release, this.#opened(newer), this.#seal).values,
+      });
+      effects = this.#effectsOf(back, before, state);
+
+      const rollout = { to: back.to, phase, sinceMs: nowMs, beganMs: nowMs, reason: '', rolledBackBy } as const;
       const reason = `${rolledBackBy} rolled back to v${target.number}`;
 
       return {
-        app: { ...app, ahead: undefined, rollout: { ...rollout, rolledBackBy } },
-        placed: withCancelledRuns(placed, reason, (run) => run.release !== target.number),
+        app: { ...back.app, ahead: undefined, rollout },
+        placed: withCancelledRuns(state.placed, reason, (run) => run.release !== back.to),
         pending: withCancelledDeployments(state.pending ?? [], reason),
       };
     });
+
     this.#changed();
-    if (!done.ok) return done;
+    return done.ok ? success({ ...releaseIn(done.value!), ...effects }) : done;
+  }
 
-    const app = done.value!;
-    const opened = servicesOpenedBy(app, app.rollout!.to);
-    const newerSecrets = this.newerSecretsOf(app, app.rollout!.to);
+  #opened(secrets: App['secrets']): SecretChanges {
+    const readable = Object.entries(secrets).filter(([, sealed]) => sealed === '' || this.#seal.canOpen(sealed));
 
-    return success({
-      ...releaseIn(app),
-      ...(changedSecrets.length > 0 && { changedSecrets }),
-      ...(newerSecrets.length > 0 && { newerSecrets }),
-      ...(keptVersions.length > 0 && { keptVersions }),
-      ...(opened.length > 0 && { opened }),
-      ...(dropped.length > 0 && { dropped }),
-    });
+    return Object.fromEntries(readable.map(([secret, sealed]) => [secret, sealed && this.#seal.open(sealed)]));
+  }
+
+  /** Returns what a rollback changes or keeps besides the code. */
+  #effectsOf({ app, to, keptSecrets, keptPasswords }: RollbackTarget, before: App, { name, sets }: AppState): Changed {
+    const release = releaseOf(app, to)!;
+    const present = currentRelease(before) ?? release;
+
+    const lists = {
+      changedSecrets: differingSecrets(secretsAsIn(release, app), secretsAsIn(present, app), this.#seal),
+      newerSecrets: this.newerSecretsOf(app, to),
+      keptSecrets,
+      keptPasswords,
+      keptVersions: keptVersionsOf(name, release, sets),
+      dropped: droppedAddresses(before, release),
+    };
+    return Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0));
   }
 
   /** Returns the secrets that the next release gets with other values than the one with this number. */
@@ -584,6 +586,19 @@ export function earlierReleaseOf(app: App): Release | undefined {
   return isRollingOut(app) || app.ahead !== undefined
     ? releaseOf(app, app.live)
     : predecessorOf(app.releases, app.live);
+}
+
+/** Throws if the application has no such release. */
+function chosenReleaseOf(app: App, to: number | undefined): Release {
+  const { name, releases } = app;
+  const target = to === undefined ? earlierReleaseOf(app) : releaseOf(app, to);
+  if (target !== undefined) return target;
+
+  throw new Error(
+    to === undefined
+      ? `${name} has no earlier release that ran`
+      : `${name} has no release v${to}. There are ${releases.map(({ number }) => `v${number}`).join(', ')}`,
+  );
 }
 
 function unfinishedReleasesOf(app: App): readonly number[] | undefined {

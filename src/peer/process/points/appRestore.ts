@@ -9,6 +9,7 @@ import {
   withGuard,
   withNewerImages,
   withoutStop,
+  withPresentPasswords,
 } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
@@ -268,7 +269,8 @@ async function switchRelease(
     rolledBackBy: by,
     ...(isDataOnly && { isDataOnly }),
   } as const;
-  if (failed === undefined) tx.put(apps.at(app.name), { ...app, live: plan.release, ahead: plan.ahead, rollout });
+  const guarded = withPresentPasswords(app, plan.release);
+  if (failed === undefined) tx.put(apps.at(app.name), { ...guarded, live: plan.release, ahead: plan.ahead, rollout });
 
   return { undo: undo?.number, former: { live: app.live, ahead: app.ahead, rollout: app.rollout } };
 }

@@ -5,7 +5,7 @@ import {
   droppedAddresses,
   pointNameOf,
   releaseOf,
-  servicesOpenedBy,
+  servicesGuardedIn,
 } from '../../../apps/hosting/index.ts';
 import type { PointReport, RestorePlanReport } from '../../../management/httpApi/index.ts';
 import type { AppState } from '../workflows/index.ts';
@@ -65,9 +65,7 @@ export function planReportOf(app: App, plan: RestorePlan, copy?: string): Restor
     ...uncovered.map(({ name, reason }) => `Warning: ${name} keeps its present data, because ${reason}.`),
     ...left.map(({ name }) => `v${release} does not use ${name}. Its data stays as it is, also for a later release.`),
     ...(dropped.length > 0 ? [`Warning: with v${release} ${app.name} no longer serves ${dropped.join(', ')}.`] : []),
-    ...servicesOpenedBy(app, release).map(
-      (service) => `Warning: v${release} has no basic_auth for ${service}, so everyone will reach that service.`,
-    ),
+    ...servicesGuardedIn(app, release).map((service) => `${service} keeps its password.`),
   ];
 
   return {

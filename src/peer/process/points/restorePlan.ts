@@ -158,7 +158,8 @@ export function pointWith(number: number, state: AppState): Result<RestorePoint,
 function pointAfter(wanted: number | undefined, input: PlanInput): Result<RestorePoint, string> {
   const { name, app } = input;
   const hasFailed = app.rollout?.phase === 'back' && app.rollout.guard?.point !== undefined;
-  const number = wanted ?? (hasFailed || hasOnlyCodeReturned(input) ? app.live : earlierReleaseOf(app)?.number);
+  const returned = hasOnlyCodeReturned(input) ? (releaseOf(app, app.live)?.copyOf ?? app.live) : undefined;
+  const number = wanted ?? (hasFailed ? app.live : (returned ?? earlierReleaseOf(app)?.number));
   if (number === undefined) return failure(`${name} has no earlier release that ran. See selfman points ${name}`);
 
   // The operator means the failed release, so the default must not discard the live one too.

@@ -18,6 +18,7 @@ const causes = {
   update: 'update of images',
   'database-upgrade': 'upgrade of a database',
   copy: 'copy of another application',
+  rollback: 'rollback with newer variables',
 } as const;
 
 /** The releases, the newest first. */
