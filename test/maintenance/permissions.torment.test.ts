@@ -39,7 +39,8 @@ test.for([
   const file = await packNext(bed.folder, { version: '9.0.0' });
   const hash = createHash('sha256').update(readFileSync(file)).digest('hex');
   writeFiles(join(first.home, 'app'), {
-    'selfman.yaml': 'services: { web: { command: node web.mjs, depends_on: [data] }, data: { store: redis } }',
+    'selfman.yaml':
+      'services: { web: { command: node web.mjs, depends_on: [data], local_ports: [8401] }, data: { store: redis } }',
     'web.mjs': intruder(`${scheme}://127.0.0.1:8401/upgrade/${hash}?allow-downtime`, join(first.home, 'a')),
   });
   cpSync(file, join(first.home, 'app/next.bin'));

@@ -120,6 +120,7 @@ test.each([
   [`--domain www.${other}.example.org`, 'static: .', 'belongs to the application'],
   [`--domain ${other}.apps.example.org`, 'static: .', 'leads to another application by its name'],
   ['--name shop-open', 'command: id, isolation: none', 'Only an administrator'],
+  ['--name shop-open', 'command: id, local_ports: [25]', 'Only an administrator'],
 ])('a token takes no domain and weakens no isolation: deploy %s', async (options, settings, reason) => {
   const { code, errors } = await asCi(`deploy ${writeSite('shop-bad', settings)} ${options}`);
 

@@ -512,8 +512,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.subject }}: a root peer runs the processes of applications as root, or in a system with TLS cannot close their ports."
-          description: selfman status has the cause. It needs apt install bubblewrap nftables, Linux 5.13 or later, and its folder on ext4, XFS or Btrfs. Restart the peer if the warning stays.
+          summary: "{{ $labels.subject }}: a root peer runs the processes of applications as root, or in a system with TLS cannot close their ports; or a peer with a public ingress and no passwords cannot keep them from its administration."
+          description: selfman status has the cause. It needs root, apt install bubblewrap nftables, Linux 5.13 or later, and its folder on ext4, XFS or Btrfs. Restart the peer if the warning stays.
       - alert: SelfmanInstancePortOpen
         expr: (max by (job, subject, app) (selfman_condition{kind="open-port"} or (ALERTS{alertname="SelfmanInstancePortOpen", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="open-port"} or (ALERTS{alertname="SelfmanInstancePortOpen", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanInstancePortOpen", alertstate="firing"})
         for: 60s

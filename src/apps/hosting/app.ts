@@ -34,6 +34,8 @@ export interface AppPlan {
   readonly sleepAfterMs?: number | undefined;
   /** No file lists secrets, so each release gives its services all of them. */
   readonly hasAllSecrets?: true | undefined;
+  /** Set by the peer. Missing if it was deployed when processes reached all ports of their machine. */
+  readonly hasClosedPorts?: true | undefined;
   readonly remembered?: Remembered | undefined;
   readonly commit?: Commit | undefined;
 }

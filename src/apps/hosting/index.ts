@@ -332,6 +332,8 @@ export {
   isInitMount,
   keeperOf,
   keptPathsOf,
+  type LocalPort,
+  localPortsOf,
   type Mount,
   missingExtensions,
   nameOfPort,

@@ -45,6 +45,9 @@ import {
   isWorker,
   keeperOf,
   kindOf,
+  type LocalPort,
+  localPortsOf,
+  privilegeOf,
   type RequestLimits,
   runsCode,
   type StoredService,
@@ -118,6 +121,10 @@ export interface Assignment {
   readonly migrationMsMax?: number | undefined;
   readonly shell?: Release['shell'];
   readonly isolation: WantedIsolation;
+  /** JAIL-4: the grants of its processes; missing: none. */
+  readonly localPorts?: readonly LocalPort[] | undefined;
+  /** The setting for which only an administrator may run commands in it. */
+  readonly privilege?: string | undefined;
   /** It must not run while this peer cannot know whether it runs elsewhere. */
   readonly isOnce: boolean;
 }
@@ -428,6 +435,7 @@ function assignmentOf(app: App, release: Release, service: StoredService, id: st
     ...(isInterrupting && startMs === undefined && { firstStartMs: keeperStartMsDefault }),
     migrationMsMax: app.rollout?.to === release.number && isRollingOut(app) ? app.rollout.migrationMsMax : undefined,
     isolation: isolationOf(service),
+    ...grantsOf(release, service),
     isOffline: app.isRehearsal,
     protocol,
     ...containerOf(app, container, service),
@@ -445,6 +453,13 @@ function assignmentOf(app: App, release: Release, service: StoredService, id: st
     keep: service.keep,
     keepList: service.keepList,
   };
+}
+
+function grantsOf(release: Release, service: StoredService | undefined): Pick<Assignment, 'localPorts' | 'privilege'> {
+  if (service === undefined) return { localPorts: localPortsOf(release, []) };
+  if (service.container !== undefined) return {};
+
+  return { localPorts: localPortsOf(release, [service]), privilege: privilegeOf(service) };
 }
 
 function containerOf(app: App, container: Container | undefined, user: Pick<Job, 'memoryBytes'>) {
@@ -505,6 +520,7 @@ export function runOf(
     ...(kept && { keep: kept.keep, keepList: kept.keepList, keeper: keeperOf(kept) }),
     ...containerOf(app, first?.container, like),
     isolation: owner === undefined ? 'any' : isolationOf(owner),
+    ...grantsOf(release, owner),
     isOffline: app.isRehearsal,
     isOnce: true,
   };
@@ -523,6 +539,8 @@ export function databaseRunOf(
     ...surroundings(release, { ...database, uses: [name] }),
     container: undefined,
     isolation: 'any',
+    localPorts: [],
+    privilege: undefined,
   } as const;
   if (container === undefined) return run;
 

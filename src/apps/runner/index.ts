@@ -31,6 +31,7 @@ export {
 export {
   canOpenTerminal,
   closeInheritedFiles,
+  confinementObstacle,
   findProgram,
   Guard,
   imagesName,

@@ -1,4 +1,4 @@
-import type { Socket } from 'node:net';
+import type { AddressInfo, Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { authenticator, growYoungHeapUnderLoad, keepTickShape } from '../../foundation/network/index.ts';
@@ -18,7 +18,15 @@ import {
   StreamCredential,
   TcpRouter,
 } from './links/index.ts';
-import { closeInheritedFiles, imagesName, Machine, orphanMsMax, spaceOf, storesName } from './machine/index.ts';
+import {
+  closeInheritedFiles,
+  imagesName,
+  Machine,
+  orphanMsMax,
+  type PublicSocket,
+  spaceOf,
+  storesName,
+} from './machine/index.ts';
 import type { JobReport, PeerMessage, RunnerMessage, RunnerSettings, TaskOrder } from './messages.ts';
 import { PageRequests } from './pageRequests.ts';
 import { watchPeer } from './peerWatch.ts';
@@ -38,6 +46,7 @@ const folder = join(settings.folder, 'run');
 const credential = new StreamCredential(settings.keys);
 
 let ingressAddress = '';
+const ingressSockets: PublicSocket[] = [];
 let problem = '';
 /** The port through which the video process reaches other peers. It is opened with the first stream. */
 let tunnel: { address: string } | undefined;
@@ -181,6 +190,7 @@ ingress.webhooks.host = {
 };
 ingress.containers.pass = (client, target) => tcpRouter.passFromOutside(client, target);
 publicPorts.intercept = ingress.openPublished();
+machine.confinement.share(() => [...ingressSockets, ...publicPorts.sockets]);
 const { listeners } = ingress;
 const jobs = new Jobs({
   selfTest,
@@ -234,7 +244,13 @@ function followPaths(order: PathOrder): void {
 async function begin(): Promise<void> {
   // Plain requests can be redirected only if the standard TLS port is served.
   const isRedirected = settings.ingress.some(({ port }) => port === tlsPort);
-  const open = settings.ingress.map(({ host, port }) => listeners.open(ingress.open(isRedirected), host, port));
+  const open = settings.ingress.map(async ({ host, port }) => {
+    const server = ingress.open(isRedirected);
+    const address = await listeners.open(server, host, port);
+    ingressSockets.push({ ...(server.address() as AddressInfo), protocol: 'tcp' });
+
+    return address;
+  });
   ingressAddress = (await Promise.all(open))[0] ?? '';
 }
 

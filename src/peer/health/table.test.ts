@@ -175,6 +175,7 @@ const cases: [string, string, Fault][] = [
     { machine: { runner: { silentMs: 0, problem: '', confinementGap: 'runs as root' } } },
   ],
   ['open-port/shop.web', 'at TCP 80', { instance: { portWarning: 'listens at TCP 80' } }],
+  ['local-ports/shop', 'can reach the ports of the peer', { service: { localPorts: ['all'] } }],
   ['backup', 'is overdue', { sources: { backups: { isOverdue: true } } }],
   ['database-backup/shop.db', 'damaged page', { database: { backupProblem: 'damaged page' } }],
   ['database-backup/shop.db', 'since 2026-12-29 00:00 UTC', { database: { backupAtMs: nowMs - 3 * dayMs } }],

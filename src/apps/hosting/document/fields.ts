@@ -54,6 +54,7 @@ import {
   stopTime,
 } from './readers/instanceFields.ts';
 import { areApart, isKeepable, readKeep } from './readers/keepField.ts';
+import { localPortsSchema, readLocalPorts } from './readers/localPortsField.ts';
 import { appNamePattern, readName, readNamed } from './readers/names.ts';
 import { postgresSchema, readExtensions, readSettings, readStore, readVersion } from './readers/postgresFields.ts';
 import { rateSchema, readBodySize, readRates } from './readers/requestLimitFields.ts';
@@ -375,6 +376,14 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     example: 'none',
     default: 'the best that the machine has',
     help: '`none` turns off the [isolation](../operate/app-isolation.md), and needs an administrator. A database stays isolated where that is possible.',
+  },
+  local_ports: {
+    kinds: ['process', 'static'],
+    read: readLocalPorts,
+    stored: { localPorts: localPortsSchema.optional() },
+    example: '[25, 3306]',
+    default: 'none',
+    help: 'Further [ports of the machine](../operate/app-isolation.md#reach-a-port-of-the-server) that it may reach, `link-local` for those addresses, or `all`. A build has those of all services, and a job those of the first process. It needs an administrator.',
   },
   depends_on: { ...partFields.depends_on, kinds: instanceKinds },
   environment: { ...partFields.environment, kinds: codeKinds },

@@ -63,3 +63,5 @@ export const authNameLengthMax = 128;
 /** The range of the size limit of a volume. */
 export const keepLimitBytesMin = 16 * 1024 * 1024;
 export const keepLimitBytesMax = 8 * 1024 ** 4;
+/** The entries of `local_ports` of one service. */
+export const localPortsMax = 64;

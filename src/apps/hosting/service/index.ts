@@ -24,6 +24,7 @@ export {
   isToolImage,
   keepsPasswordsInFiles,
 } from './knownImages.ts';
+export { type LocalPort, localPortsOf } from './localPorts.ts';
 export { opensOnDemand, rangesOf, textOfRange } from './portRanges.ts';
 export { isInitMount, settingsInCommand } from './postgresCommand.ts';
 export {
@@ -62,6 +63,7 @@ export {
   isolationOf,
   isPublic,
   isWorker,
+  privilegeOf,
   routeOf,
   runsCode,
   scalingOf,

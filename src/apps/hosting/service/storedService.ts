@@ -1,5 +1,6 @@
 import type { AuthUser } from './basicAuth.ts';
 import type { Container, PublicPort } from './container.ts';
+import type { LocalPort } from './localPorts.ts';
 import type { PostgresOptions } from './postgresOptions.ts';
 import type { Replacement, StoreLogin } from './replacement.ts';
 import type { RequestLimits } from './requestLimits.ts';
@@ -94,6 +95,8 @@ export interface StoredService extends RequestLimits {
   /** Time for an instance to become ready; missing: the default. */
   readonly startMs?: number | undefined;
   readonly isolation: 'any' | 'none';
+  /** What a process reaches on its machine besides its own services. Read it with `localPortsOf`. */
+  readonly localPorts?: readonly LocalPort[] | undefined;
   /** The file for paths that do not exist, of a service with files; empty: 404. */
   readonly fallback: string;
 }

@@ -92,3 +92,10 @@ export function dataKindOf(service: StoredService): 'database' | 'folder' | unde
       return undefined;
   }
 }
+
+/** Returns the setting for which only an administrator may run code in a service; undefined if it has none. */
+export function privilegeOf({ isolation, localPorts = [] }: StoredService): string | undefined {
+  if (isolation === 'none') return 'isolation: none';
+
+  return localPorts.length > 0 ? 'local_ports' : undefined;
+}

@@ -22,10 +22,12 @@ export class Build {
   constructor(task: BuildTask, scratch: string, machine: Machine, print: Print) {
     this.task = task;
     this.#machine = machine;
-    this.#owner = { app: task.app, isolation: 'any' };
+    this.#owner = { app: task.app, isolation: 'any', localPorts: task.localPorts };
 
     this.code = machine
-      .lend(this.#owner, task.folder, () => this.#run(scratch, print))
+      .lend(this.#owner, task.folder, () =>
+        machine.confinement.whileBuilding(this.#owner, () => this.#run(scratch, print)),
+      )
       .catch((error: Error) => {
         void print(Buffer.from(`${error.message}\n`), true);
         return 1;
@@ -38,7 +40,6 @@ export class Build {
   }
 
   async #run(scratch: string, print: Print): Promise<number> {
-    await this.#machine.confinement.prepare(this.#owner);
     if (this.#isStopping) return 1;
 
     const { command, folder, secrets } = this.task;

@@ -1,8 +1,9 @@
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
-import { createServer, isIPv6, type Socket } from 'node:net';
+import { type AddressInfo, createServer, isIPv6, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { type Endpoint, nameOfPort, type PublicPort } from '../../hosting/index.ts';
+import type { PublicSocket } from '../machine/index.ts';
 import { publicPortRetryMs, tcpConnectionsMax } from './limits.ts';
 import { listen, tcpOptions } from './listening.ts';
 import type { TcpRouter } from './tcp/tcpRouter.ts';
@@ -11,6 +12,8 @@ import { serveFlows } from './udp/udpFlows.ts';
 
 interface Listener {
   readonly opened: Promise<unknown>;
+  /** Undefined until it is open. */
+  socket?: PublicSocket;
   close(): void;
 }
 
@@ -37,6 +40,10 @@ export class PublicPorts {
   /** The ports that could not be opened. They are tried again. */
   get blocked(): readonly number[] {
     return [...this.#blocked].flatMap((name) => this.#wanted.get(name)?.port.published ?? []);
+  }
+
+  get sockets(): readonly PublicSocket[] {
+    return [...this.#listeners.values()].flat().flatMap(({ socket }) => socket ?? []);
   }
 
   follow(endpoints: readonly Endpoint[]): void {
@@ -105,11 +112,19 @@ function listenForTcp(host: string, port: number, accept: (client: Socket) => vo
   const server = createServer(tcpOptions, accept);
   server.maxConnections = tcpConnectionsMax;
 
-  return { opened: listen(server, host, port), close: () => server.close() };
+  const listener: Listener = { opened: listen(server, host, port), close: () => server.close() };
+  server.once('listening', () => {
+    listener.socket = { protocol: 'tcp', address: (server.address() as AddressInfo).address, port };
+  });
+  return listener;
 }
 
 function listenForUdp(host: string, port: number, accept: (flow: Duplex) => void): Listener {
   const socket = serveFlows(createSocket(isIPv6(host) ? 'udp6' : 'udp4'), accept).bind(port, host);
 
-  return { opened: once(socket, 'listening'), close: () => socket.close() };
+  const listener: Listener = { opened: once(socket, 'listening'), close: () => socket.close() };
+  socket.once('listening', () => {
+    listener.socket = { protocol: 'udp', address: socket.address().address, port };
+  });
+  return listener;
 }

@@ -1,13 +1,19 @@
+import { isLoopback } from '../../../foundation/base/index.ts';
 import { type Assignment, notOffline } from '../../hosting/index.ts';
 import { Firewall } from './firewall/firewall.ts';
-import { type OfflinePass, OfflineUser } from './firewall/offlineUser.ts';
+import type { PublicSocket } from './firewall/localRules.ts';
+import type { NetworkPass } from './firewall/networkPass.ts';
+import { OfflineUser } from './firewall/offlineUser.ts';
 import { OpenPorts } from './firewall/openPorts.ts';
 import type { Launcher } from './isolation/launcher.ts';
 import type { ProcessGroup } from './processGroup.ts';
+import { registryPorts } from './registryPorts.ts';
 
-type Task = Pick<Assignment, 'app' | 'isolation'>;
+type Task = Pick<Assignment, 'app' | 'isolation' | 'localPorts'>;
 
-/** Closes the ports of the processes of applications, and reports the parts of their confinement that are missing. */
+const noRules: NetworkPass = { end: () => undefined };
+
+/** Confines the network of the processes of applications, and reports the parts of their confinement that are missing. */
 export class Confinement {
   readonly #launcher: Launcher;
   readonly #firewall: Firewall;
@@ -21,27 +27,52 @@ export class Confinement {
     this.#isSecured = isSecured;
   }
 
-  /** A predicate about a root peer; undefined if it confines its processes, or has run none. */
+  /** `sockets` returns those of the ingress and the published ports. */
+  share(sockets: () => readonly PublicSocket[]): void {
+    this.#firewall.publicSockets = sockets;
+  }
+
+  /** A predicate about the peer; undefined if it confines its processes, need not, or has run none. */
   get gap(): string | undefined {
     const { rootReason } = this.#launcher;
     if (this.#isUsed && rootReason !== undefined) return `runs applications as root, because ${rootReason}`;
 
-    // A system without TLS is for trying things out, so only a port that is open counts there.
     const { obstacle } = this.#firewall;
-    return obstacle && this.#isSecured ? `cannot close the ports of applications: ${obstacle}` : undefined;
+    if (this.#isSecured) return obstacle && `cannot close the ports of applications: ${obstacle}`;
+
+    // On loopback a system without TLS is for trying things out, so only a port that is open counts there.
+    const reason = process.getuid?.() === 0 ? obstacle : 'it does not run as root';
+    const isPublic = this.#firewall.publicSockets().some(({ address }) => !isLoopback(address));
+    if (!this.#isUsed || !isPublic || reason === undefined) return undefined;
+
+    return `serves the public without passwords, and cannot keep applications from its administration: ${reason}`;
   }
 
-  /** Must precede the first process of a task. */
-  async prepare(task: Task): Promise<void> {
-    if (task.isolation !== 'any') return;
+  /** Whether a task must not reach the peer's port for stores, at which a client without a login is an administrator. */
+  closesStorePortTo(task: Task): boolean {
+    const isConfined = task.isolation === 'any' && this.#uidOf(task) !== undefined;
+
+    return isConfined && !this.#isSecured && !task.localPorts?.includes('all');
+  }
+
+  /** Must precede the first process of a task. It reaches `ports` and its grants until the pass ends. */
+  async admit(task: Task, ports: readonly number[]): Promise<NetworkPass> {
+    if (task.isolation !== 'any') return noRules;
     this.#isUsed = true;
 
     const uid = this.#uidOf(task);
-    if (uid !== undefined) await this.#firewall.closePortsOf(uid);
+    return uid === undefined ? noRules : this.#firewall.admit(uid, [...ports, ...(task.localPorts ?? [])]);
   }
 
-  /** Takes the place of `prepare` for a task that is offline. Throws if this machine cannot enforce that. */
-  async takeOffline(task: Task, ports: readonly number[]): Promise<OfflinePass> {
+  /** Runs a build or an installation, which also reaches the registries of the peer. */
+  async whileBuilding<T>(task: Task, build: () => Promise<T>): Promise<T> {
+    const pass = await this.admit(task, registryPorts());
+
+    return build().finally(() => pass.end());
+  }
+
+  /** Takes the place of `admit` for a task that is offline. Throws if this machine cannot enforce that. */
+  async takeOffline(task: Task, ports: readonly number[]): Promise<NetworkPass> {
     try {
       return await this.#offlineUserOf(task).admit(ports);
     } catch (error) {
@@ -69,7 +100,7 @@ export class Confinement {
     return new OpenPorts(group, () => this.#launcher.rootReason ?? 'it does not run as root');
   }
 
-  #uidOf({ app }: Task): number | undefined {
-    return this.#launcher.processUidOf(app, this.#launcher.isolation);
+  #uidOf(task: Task): number | undefined {
+    return this.#launcher.processUidOf(task, this.#launcher.isolation);
   }
 }

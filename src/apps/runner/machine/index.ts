@@ -1,9 +1,11 @@
 /** Processes on this machine: their isolation, users, memory, ports and logs. */
 
 export { clientPackageName } from './clientPackage.ts';
+export { confinementObstacle } from './confinementCheck.ts';
 export { measureBytes, spaceOf } from './diskUsage.ts';
 export { ErrorTail } from './errorTail.ts';
-export type { OfflinePass } from './firewall/offlineUser.ts';
+export type { PublicSocket } from './firewall/localRules.ts';
+export type { NetworkPass } from './firewall/networkPass.ts';
 export type { OpenPorts } from './firewall/openPorts.ts';
 export { Guard } from './guard.ts';
 export { InstanceLog } from './instanceLog.ts';

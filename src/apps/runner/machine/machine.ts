@@ -1,5 +1,4 @@
 import { existsSync, lchownSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { shellWord } from '../../../foundation/base/index.ts';
 import type { Assignment, Isolation } from '../../hosting/index.ts';
@@ -23,9 +22,10 @@ import { logName } from './keptLogs.ts';
 import { oomScoreOf } from './oomScore.ts';
 import { PackageCaches } from './packageCaches.ts';
 import { type Print, ProcessGroup, type StartOptions } from './processGroup.ts';
+import { npmSettingsPath } from './registryPorts.ts';
 
 /** The owner of a process or a folder: an application or a database, with the isolation that it permits. */
-export type Owner = Pick<Assignment, 'app' | 'isolation'>;
+export type Owner = Pick<Assignment, 'app' | 'isolation' | 'localPorts'>;
 
 export interface StartRequest
   extends Pick<StartOptions, 'env' | 'input' | 'terminal'>,
@@ -54,7 +54,7 @@ export interface StartRequest
  */
 const authoritiesName = '.extra-ca.pem';
 const registryFiles = [
-  ['.npmrc', join(homedir(), '.npmrc')],
+  ['.npmrc', npmSettingsPath],
   [authoritiesName, process.env['NODE_EXTRA_CA_CERTS'] ?? ''],
 ] as const;
 
@@ -169,6 +169,7 @@ export class Machine {
     const share = request.memoryGroup || request.isForData ? undefined : this.memoryGroups?.create(memoryShare(), true);
     const { env: launchEnv, ...launch } = this.#launcher.launch({
       app,
+      localPorts: task.localPorts,
       isolation,
       command,
       shell,

@@ -72,6 +72,15 @@ export function exclusivePortsOf(uid: number): readonly number[] {
   return portsOf(listeners).filter((port) => !ofOthers.includes(port));
 }
 
+/** Returns the UDP ports that only one of these users has, with or without a fixed partner. */
+export function ownUdpPorts(users: ReadonlySet<number>): readonly Pick<Listener, 'uid' | 'port'>[] {
+  const sockets = socketsIn(['udp', 'udp6'].map((name) => readProcFile('self', `net/${name}`)));
+  const lastUsers = new Map(sockets.map(({ port, uid }) => [port, uid]));
+  const shared = new Set(portsOf(sockets.filter(({ port, uid }) => lastUsers.get(port) !== uid)));
+
+  return sockets.filter(({ uid, port }) => users.has(uid) && !shared.has(port));
+}
+
 /** The ports in the network namespace of a process, except those on loopback. None until it has left that of the runner. */
 export async function portsInNetworkOf(pid: number, protocol: Protocol = 'tcp'): Promise<readonly number[]> {
   return portsOf(listenersIn(await tablesInNetworkOf(pid, protocol), protocol).filter(isBeyondLoopback));
@@ -112,6 +121,7 @@ interface Listener {
   readonly port: number;
   readonly uid: number;
   readonly inode: string;
+  readonly state: string;
 }
 
 function listenersOf(pids: readonly number[], protocol: Protocol): readonly Listener[] {
@@ -151,14 +161,18 @@ function readTcpListeners(name: string): string {
 }
 
 function listenersIn(tables: readonly string[], protocol: Protocol): readonly Listener[] {
+  return socketsIn(tables).filter(({ state }) => state === listeningStates[protocol]);
+}
+
+function socketsIn(tables: readonly string[]): readonly Listener[] {
   const lines = tables.flatMap((table) => table.split('\n').slice(1));
 
   return lines.flatMap((line) => {
     const [, local = '', , state, , , , uid, , inode = ''] = line.trim().split(/\s+/);
-    if (state !== listeningStates[protocol]) return [];
+    if (state === undefined) return [];
 
     const [address = '', port = ''] = local.split(':');
-    return { address, port: Number.parseInt(port, 16), uid: Number(uid), inode };
+    return { address, port: Number.parseInt(port, 16), uid: Number(uid), inode, state };
   });
 }
 

@@ -19,29 +19,34 @@ function install(machine: Machine, owner: PackedRelease, release: string, scratc
   const command = owner.isolation === 'container' ? '' : installCommand(release);
 
   return machine.lend(owner, release, async () => {
-    if (command === '') return;
-
-    await machine.confinement.prepare(owner);
-
-    const home = machine.makeHome(owner, scratch, true);
-    const env = { ...owner.buildSecrets, ...baseEnvironment(release, home) };
-    const values = Object.values(owner.buildSecrets ?? {});
-    const masks = { output: new SecretMask(values), errors: new SecretMask(values) };
-    let output = '';
-
-    const request = { release, home, env, isBuilding: true };
-    const group = machine.start({ ...owner, command }, request, (chunk, isError) => {
-      output = (output + String((isError ? masks.errors : masks.output).add(chunk))).slice(-installErrorLengthMax);
-    });
-
-    const timeout = setTimeout(() => {
-      output = `it took more than ${installMsMax / 60_000} minutes`;
-      void group.end(0);
-    }, installMsMax);
-
-    const { code } = await group.ended;
-    clearTimeout(timeout);
-    await group.end(0);
-    if (code !== 0) throw new Error(`its packages cannot be installed: ${output.trim()}`);
+    if (command !== '')
+      await machine.confinement.whileBuilding(owner, () => run(machine, owner, { command, release, scratch }));
   });
+}
+
+async function run(
+  machine: Machine,
+  owner: PackedRelease,
+  { command, release, scratch }: { readonly command: string; readonly release: string; readonly scratch: string },
+): Promise<void> {
+  const home = machine.makeHome(owner, scratch, true);
+  const env = { ...owner.buildSecrets, ...baseEnvironment(release, home) };
+  const values = Object.values(owner.buildSecrets ?? {});
+  const masks = { output: new SecretMask(values), errors: new SecretMask(values) };
+  let output = '';
+
+  const request = { release, home, env, isBuilding: true };
+  const group = machine.start({ ...owner, command }, request, (chunk, isError) => {
+    output = (output + String((isError ? masks.errors : masks.output).add(chunk))).slice(-installErrorLengthMax);
+  });
+
+  const timeout = setTimeout(() => {
+    output = `it took more than ${installMsMax / 60_000} minutes`;
+    void group.end(0);
+  }, installMsMax);
+
+  const { code } = await group.ended;
+  clearTimeout(timeout);
+  await group.end(0);
+  if (code !== 0) throw new Error(`its packages cannot be installed: ${output.trim()}`);
 }

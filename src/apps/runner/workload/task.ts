@@ -9,7 +9,7 @@ export interface PackedRelease extends Owner, Pick<Assignment, 'files'> {
   readonly buildSecrets?: Readonly<Record<string, string>> | undefined;
 }
 
-interface ReleaseTask extends PackedRelease, Pick<Assignment, 'id' | 'release' | 'memoryBytes'> {}
+interface ReleaseTask extends PackedRelease, Pick<Assignment, 'id' | 'release' | 'memoryBytes' | 'privilege'> {}
 
 /** A task that starts a process or a container. */
 interface RunnableTask
@@ -52,7 +52,7 @@ export interface CommandTask extends RunnableTask, Pick<Assignment, 'entryWords'
 }
 
 /** A command that turns a project into the files of a release. */
-export interface BuildTask extends Pick<Assignment, 'app' | 'id' | 'command'> {
+export interface BuildTask extends Pick<Assignment, 'app' | 'id' | 'command' | 'localPorts'> {
   readonly kind: 'build';
   /** The unpacked project, which the command may change. */
   readonly folder: string;

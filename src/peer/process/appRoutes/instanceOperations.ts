@@ -84,7 +84,7 @@ export const instanceOperations: readonly Operation[] = [
       const name = nameOf(context);
       const request = { command, service, files, entryWords: args };
       const found = await apps.admin.commandFor(name, request);
-      if (found.ok && found.value.isolation === 'none' && !isAdmin(context)) return refuseOpen(name);
+      if (found.ok && found.value.privilege && !isAdmin(context)) return refuseOpen(name, found.value.privilege);
 
       return commandLines(context, client, async (given) => (found.ok ? apps.run(found.value, request, given) : found));
     },
@@ -109,7 +109,7 @@ export const instanceOperations: readonly Operation[] = [
       if (runner === undefined || task?.kind !== 'instance')
         return reply(`This peer has no instance ${instance} of ${app} that runs a program. Try again.`, 404);
 
-      if (task.isolation === 'none' && !isAdmin(context)) return refuseOpen(app);
+      if (task.privilege && !isAdmin(context)) return refuseOpen(app, task.privilege);
       if (user !== undefined && task.container === undefined)
         return reply(`Only containers have several users, and ${task.service} is none.`, 400);
 
@@ -171,8 +171,8 @@ export const instanceOperations: readonly Operation[] = [
   }),
 ];
 
-function refuseOpen(name: string): Response {
-  return reply(`Only an administrator may run commands of ${name}: it has isolation: none.`, 403);
+function refuseOpen(name: string, privilege: string): Response {
+  return reply(`Only an administrator may run commands of ${name}: it has ${privilege}.`, 403);
 }
 
 function replyToInput(outcome: InputOutcome | undefined): Response {

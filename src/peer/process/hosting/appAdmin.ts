@@ -42,7 +42,7 @@ import {
   withoutStop,
   withRenewedRemoval,
 } from '../../../apps/hosting/index.ts';
-import { hasInstances, runsCode, type StoredService } from '../../../apps/hosting/service/index.ts';
+import { hasInstances, privilegeOf, runsCode, type StoredService } from '../../../apps/hosting/service/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { size } from '../../../management/autopilot/index.ts';
 import { type Changed, mustWaitFor, type OperationReport, outcomeIsOpen } from '../../../management/httpApi/index.ts';
@@ -249,9 +249,9 @@ export class AppAdmin {
 
     const app = asLastDeployed(apps.find((one) => one.name === name) ?? newApp(name));
     const services = [currentRelease(app), releaseOf(app, app.live)].flatMap((release) => release?.services ?? []);
-    const open = services.find(({ isolation, keep }) => isolation === 'none' && keep !== undefined);
+    const open = services.find((one) => privilegeOf(one) && one.keep !== undefined);
 
-    return open && `${onlyForAdmins}, because ${open.name} keeps a folder and has isolation: none`;
+    return open && `${onlyForAdmins}, because ${open.name} keeps a folder and has ${privilegeOf(open)}`;
   }
 
   /** Fails while a new release would have to wait. That is cheaper than an attempt to deploy. */
@@ -641,8 +641,8 @@ export const onlyForAdmins = 'only an administrator may do this';
 
 /** TOKEN-1: a variable such as `NODE_OPTIONS` is code, and code without isolation reaches all applications. */
 export function refuseOpen(release: ReleaseContent | undefined): void {
-  const open = release?.services.find(({ isolation }) => isolation === 'none');
-  if (open !== undefined) throw new Error(`${onlyForAdmins}, because ${open.name} has isolation: none`);
+  const open = release?.services.find(privilegeOf);
+  if (open !== undefined) throw new Error(`${onlyForAdmins}, because ${open.name} has ${privilegeOf(open)}`);
 }
 
 /** Why a service cannot have as many instances as an operator wants. */

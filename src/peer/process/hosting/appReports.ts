@@ -18,6 +18,7 @@ import {
   type JobStatus,
   jobStatusesOf,
   keeperOf,
+  localPortsOf,
   MemoryLedger,
   migrationIn,
   modelOf,
@@ -25,6 +26,7 @@ import {
   noPlacements,
   type PlacedApp,
   pointNameOf,
+  type Release,
   type Rollout,
   type Run,
   recipientsOf,
@@ -96,6 +98,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
         return {
           ...serviceReport(app, service, figures),
           ...containerReport(release!, service, hosts),
+          ...localPortsReport(release!, service),
           ...memoryReport(name, service, hosts),
           ...roomReport({ app, placed }, service),
           ...((service.keep !== undefined || isStepIn(release!, service)) && { hasOneInstance: true }),
@@ -205,6 +208,13 @@ function memoryReport(app: string, { name }: Service, hosts: Known['hosts']): { 
   const own = hosts.flatMap(({ memory = [] }) => memory.filter((one) => one.app === app && one.service === name));
 
   return own.length === 0 ? {} : { memoryBytes: own.reduce((sum, { bytes }) => sum + bytes, 0) };
+}
+
+function localPortsReport(release: Release, service: Service): Partial<AppReport['services'][number]> {
+  const isConfined = kindOf(service) === 'process' && service.isolation === 'any';
+  const localPorts = isConfined ? localPortsOf(release, [service]) : [];
+
+  return localPorts.length === 0 ? {} : { localPorts };
 }
 
 function serviceReport(app: App, service: Service, figures: readonly ServiceFigures[]): AppReport['services'][number] {

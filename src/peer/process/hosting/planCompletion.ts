@@ -49,7 +49,7 @@ const steps: readonly Step[] = [withManagedStores, withImages, withHttpPorts, wi
 
 /** Adds to a plan what only the system knows. */
 export async function completePlan(completion: Completion): Promise<Result<AppPlan, string>> {
-  const { plan } = completion.deployment;
+  const plan: AppPlan = { ...completion.deployment.plan, hasClosedPorts: true };
   if (plan.services.some(hasRequestLimits) && !(await reachesLevel(completion.root, levelFor.overload)))
     return failure('rate_limits and max_body_size need the current version on all peers. Upgrade them first');
 

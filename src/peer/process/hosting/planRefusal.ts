@@ -1,5 +1,5 @@
 import { type AppPlan, addressesIn } from '../../../apps/hosting/index.ts';
-import { kindOf } from '../../../apps/hosting/service/index.ts';
+import { kindOf, privilegeOf } from '../../../apps/hosting/service/index.ts';
 import type { HostedApps } from './hostedApps.ts';
 
 export interface DeployRights {
@@ -16,8 +16,8 @@ export async function refusalOfPlan(
   { isAdmin, isToken, mayUpgrade }: DeployRights & { readonly mayUpgrade?: boolean },
 ): Promise<string | undefined> {
   if (!isAdmin) {
-    if (plan.services.some(({ isolation }) => isolation === 'none'))
-      return 'Only an administrator may deploy services with isolation: none.';
+    const privilege = plan.services.map(privilegeOf).find(Boolean);
+    if (privilege !== undefined) return `Only an administrator may deploy services with ${privilege}.`;
 
     // PG-14: the superuser loads the dump, and so runs the functions of the application.
     if (mayUpgrade && plan.services.some((one) => kindOf(one) === 'postgres' && one.container === undefined))

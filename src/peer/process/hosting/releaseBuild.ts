@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { commandsOf } from '../../../apps/hosting/document/index.ts';
-import { releaseBytesMax } from '../../../apps/hosting/index.ts';
+import { localPortsOf, releaseBytesMax } from '../../../apps/hosting/index.ts';
 import { buildCommand, makePassage, makePrivate, pack, remove, unpack } from '../../../apps/runner/index.ts';
 import type { AppRuntime, Client } from '../runtime/index.ts';
 import { buildName } from '../runtime/index.ts';
@@ -35,7 +35,7 @@ export async function buildRelease(
   try {
     await unpack(packed, place);
     const command = await buildCommand(place, { build, commands: commandsOf(plan) });
-    const code = await runner!.build({ app, command, folder: place, secrets }, client);
+    const code = await runner!.build({ app, command, folder: place, secrets, localPorts: localPortsOf(plan) }, client);
     if (code !== 0) throw new Error(`the build ended with exit code ${code}`);
     return await pack(place, releaseBytesMax);
   } finally {

@@ -143,5 +143,6 @@ test('an instance with a store starts only when its password is known', async ()
 
   storeUrl = 'redis://shop.queue:secret@127.0.0.1:1';
   runner.followAgain();
-  await expect.poll(log).toBe(`${storeUrl}\n`);
+  // On a root peer the port is that of a relay.
+  await expect.poll(log).toMatch(/^redis:\/\/shop\.queue:secret@127\.0\.0\.1:\d+\n/);
 });

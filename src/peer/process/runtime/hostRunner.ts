@@ -459,7 +459,8 @@ export class HostRunner implements Runner {
     if (!(await this.#awaitClearance())) throw new Error(unclearedText);
 
     const task = { kind: 'build', app: plannerUser, id: `plan-${randomUUID()}`, command, folder } as const;
-    return this.#running().run({ ...task, secrets: {}, needsKnownUser: true }, client);
+    // It runs no code of the project, and the repository may be on this machine.
+    return this.#running().run({ ...task, secrets: {}, needsKnownUser: true, localPorts: ['all'] }, client);
   }
 
   stop(): void {

@@ -9,6 +9,7 @@ import type { CheckedOptions } from '../core/options.ts';
 import { StartError, sentence } from '../core/startupStatus.ts';
 import type { StoredPeerKey } from '../security/index.ts';
 import { lostKeys, PeerSecurity } from '../security/index.ts';
+import { exposureOf } from './exposure.ts';
 
 /** The keys, the folder and the sockets of a peer. */
 export interface Machine {
@@ -26,6 +27,9 @@ export async function openMachine(options: CheckedOptions, budget: FileBudget, l
   if (!found.ok) throw new StartError(sentence(found.error), true);
 
   const security = found.value;
+  const exposure = security === undefined ? exposureOf(options) : undefined;
+  if (exposure !== undefined) throw new StartError(exposure, true);
+
   const peerKey = security === undefined ? peerKeyIn(data) : undefined;
   const opened = await openPlatform({
     data,

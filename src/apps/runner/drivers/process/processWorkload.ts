@@ -24,18 +24,16 @@ import {
   type WorkloadStart,
   type WorkloadTask,
 } from '../../workload/index.ts';
-import { type OfflineAccess, openOfflineAccess } from './offlineAccess.ts';
+import { type LocalAccess, openLocalAccess } from './localAccess.ts';
 import { viewOfRelease } from './releaseView.ts';
 
 /** Runs tasks with the programs of the machine. */
 export function processDriver(machine: Machine): Driver<WorkloadTask> {
   return {
     async prepare(task, init) {
-      if (!task.isOffline) await machine.confinement.prepare(task);
-
       const port = task.kind === 'instance' ? await freePort() : undefined;
-      const offline = task.isOffline && (await openOfflineAccess(machine, task, { ...init, port }));
-      return new ProcessWorkload({ ...task, stores: (offline ?? task).stores }, machine, init, { port, offline });
+      const access = await openLocalAccess(machine, task, { ...init, port });
+      return new ProcessWorkload({ ...task, stores: access.stores }, machine, init, { port, access });
     },
   };
 }
@@ -43,7 +41,7 @@ export function processDriver(machine: Machine): Driver<WorkloadTask> {
 interface Network {
   /** Undefined for a command. */
   readonly port: number | undefined;
-  readonly offline: OfflineAccess | undefined;
+  readonly access: LocalAccess;
 }
 
 /** A command that runs with the programs of the machine. */
@@ -52,18 +50,18 @@ class ProcessWorkload implements Workload {
   readonly #machine: Machine;
   readonly #init: WorkloadInit;
   readonly #port: number | undefined;
-  readonly #offline: OfflineAccess | undefined;
+  readonly #access: LocalAccess;
   #surroundings: StartRequest | undefined;
   #host = '127.0.0.1';
   #memoryGroup: MemoryGroup | undefined;
   #openPorts: OpenPorts | undefined;
 
-  constructor(task: WorkloadTask, machine: Machine, init: WorkloadInit, { port, offline }: Network) {
+  constructor(task: WorkloadTask, machine: Machine, init: WorkloadInit, { port, access }: Network) {
     this.#task = task;
     this.#machine = machine;
     this.#init = init;
     this.#port = port;
-    this.#offline = offline;
+    this.#access = access;
   }
 
   get release(): string {
@@ -97,7 +95,7 @@ class ProcessWorkload implements Workload {
 
     this.#surroundings = { release, hasFixedPath, home, env, kept, isOffline: task.isOffline };
     const group = this.#machine.start(task, { ...this.#surroundings, input, terminal, memoryGroup }, print);
-    this.#offline?.bind(group);
+    this.#access.bind?.(group);
 
     if (task.kind === 'instance') this.#openPorts = this.#machine.confinement.watchPorts(task, group);
     return group;
@@ -109,7 +107,7 @@ class ProcessWorkload implements Workload {
 
     const task = { ...this.#task, command: `exec ${words.map(shellWord).join(' ')}` };
     const group = this.#machine.start(task, { ...this.#surroundings, input, terminal }, print);
-    this.#offline?.bind(group);
+    this.#access.bind?.(group);
 
     return group;
   }
@@ -130,6 +128,6 @@ class ProcessWorkload implements Workload {
 
   close(): void {
     this.#memoryGroup?.remove();
-    this.#offline?.end();
+    this.#access.end();
   }
 }

@@ -1,8 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { attempt } from '../../../../foundation/base/index.ts';
+import type { LocalPort } from '../../../hosting/index.ts';
 import { firewallPollMs, firewallRetryMs } from '../limits.ts';
-import { portsOfUsers } from '../ports.ts';
+import { ownUdpPorts, portsOfUsers } from '../ports.ts';
+import { localCommands, type PublicSocket, publicCommands } from './localRules.ts';
+import type { NetworkPass } from './networkPass.ts';
 import { NftShell } from './nftShell.ts';
 import { setCommands, tableCommands } from './rules.ts';
 
@@ -13,9 +16,21 @@ interface Table {
   contents?: string;
 }
 
-/** Keeps other machines from the ports of applications, by their users. It starts with the first of them. */
+/** The user of a task, and what it may reach on this machine. */
+interface Holder {
+  readonly uid: number;
+  readonly ports: readonly LocalPort[];
+}
+
+/**
+ * Keeps other machines from the ports of applications, and applications from the other ports of this machine. It knows
+ * them by their users, and starts with the first of them.
+ */
 export class Firewall {
+  /** Returns the sockets that are open to all applications. */
+  publicSockets = (): readonly PublicSocket[] => [];
   readonly #users = new Set<number>();
+  readonly #holders = new Set<Holder>();
   readonly #onChange: () => void;
   #table: Table | undefined;
   #updates = Promise.resolve();
@@ -27,10 +42,14 @@ export class Firewall {
     this.#onChange = onChange;
   }
 
-  /** Resolves when the ports of a user are closed, or `obstacle` says why they are not. */
-  closePortsOf(uid: number): Promise<void> {
+  /** Resolves when a user is confined but for `ports`, or `obstacle` says why it is not. */
+  async admit(uid: number, ports: readonly LocalPort[]): Promise<NetworkPass> {
+    const holder = { uid, ports };
     this.#users.add(uid);
-    return this.#enqueueUpdate();
+    this.#holders.add(holder);
+    await this.#enqueueUpdate();
+
+    return { end: () => void this.#holders.delete(holder) };
   }
 
   #enqueueUpdate(): Promise<void> {
@@ -61,7 +80,7 @@ export class Firewall {
     const shell: NftShell = new NftShell(() => this.#onEnd(shell));
 
     try {
-      await shell.run(tableCommands(name));
+      await shell.run([...tableCommands(name), ...localCommands(name)]);
       return { name, shell };
     } catch (error) {
       shell.close();
@@ -74,11 +93,36 @@ export class Firewall {
       ...setCommands(table.name, 'users', [...this.#users]),
       ...setCommands(table.name, 'tcp_ports', portsOfUsers(this.#users, 'tcp')),
       ...setCommands(table.name, 'udp_ports', portsOfUsers(this.#users, 'udp')),
+      ...this.#localSets(table.name),
+      ...publicCommands(table.name, this.publicSockets()),
     ];
     if (commands.join() === table.contents) return;
 
     await table.shell.run(commands);
     table.contents = commands.join();
+  }
+
+  #localSets(table: string): readonly string[] {
+    const holders = [...this.#holders];
+    const usersWith = (grant: LocalPort): ReadonlySet<number> =>
+      new Set(holders.filter(({ ports }) => ports.includes(grant)).map(({ uid }) => uid));
+
+    const exempt = usersWith('all');
+    const granted = holders.flatMap(({ uid, ports }) =>
+      ports.filter((port) => typeof port === 'number').map((port) => `${uid} . ${port}`),
+    );
+    const udp = ownUdpPorts(this.#users).map(({ uid, port }) => `${uid} . ${port}`);
+
+    return [
+      ...setCommands(
+        table,
+        'confined',
+        [...this.#users].filter((uid) => !exempt.has(uid)),
+      ),
+      ...setCommands(table, 'link_local', [...usersWith('link-local')]),
+      ...setCommands(table, 'own_tcp', [...new Set(granted)]),
+      ...setCommands(table, 'own_udp', [...new Set([...granted, ...udp])]),
+    ];
   }
 
   #onEnd(shell: NftShell): void {

@@ -8,6 +8,12 @@ import { probeMsMax } from '../limits.ts';
 const endQuery = 'describe meta skuid';
 const endPattern = /datatype uid/;
 
+export const missingNft = 'nft is missing (apt install nftables)';
+
+export function findNft(): string | undefined {
+  return findProgram('nft', ['/usr/sbin', '/sbin']);
+}
+
 /** A running `nft`, and thus the owner of its tables. It ends with this process. */
 export class NftShell {
   readonly #child: ChildProcessByStdio<Writable, Readable, null>;
@@ -15,8 +21,8 @@ export class NftShell {
 
   /** Throws if `nft` is missing. */
   constructor(onEnd: () => void) {
-    const nft = findProgram('nft', ['/usr/sbin', '/sbin']);
-    if (nft === undefined) throw new Error('nft is missing (apt install nftables)');
+    const nft = findNft();
+    if (nft === undefined) throw new Error(missingNft);
 
     // With this home it stores no history.
     this.#child = spawn('/bin/sh', ['-c', 'exec "$0" --interactive 2>&1', nft], {

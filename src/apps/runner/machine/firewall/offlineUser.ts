@@ -2,15 +2,9 @@ import { randomBytes } from 'node:crypto';
 import { firewallPollMs } from '../limits.ts';
 import { exclusivePortsOf } from '../ports.ts';
 import type { ProcessGroup } from '../processGroup.ts';
+import type { NetworkPass } from './networkPass.ts';
 import { NftShell } from './nftShell.ts';
 import { offlineCommands, setCommands } from './rules.ts';
-
-/** The permission of one task to run offline. */
-export interface OfflinePass {
-  /** The group is killed if the rules are lost, or the pass ends. */
-  bind(group: ProcessGroup): void;
-  end(): void;
-}
 
 interface Holder {
   readonly ports: readonly number[];
@@ -34,7 +28,7 @@ export class OfflineUser {
   }
 
   /** Resolves when the rules are in force, and `ports` are open. Rejects if they are not. */
-  async admit(ports: readonly number[]): Promise<OfflinePass> {
+  async admit(ports: readonly number[]): Promise<NetworkPass> {
     const holder: Holder = { ports, groups: [] };
     this.#holders.add(holder);
     await this.#update();

@@ -1,6 +1,6 @@
 import { closedPortSeconds, ephemeralPortFrom, flowSeconds, flowsMax, querySeconds } from '../limits.ts';
 
-const families = [
+export const families = [
   { header: 'ip', address: 'ipv4_addr' },
   { header: 'ip6', address: 'ipv6_addr' },
 ] as const;
@@ -52,11 +52,7 @@ export function offlineCommands(table: string, uid: number): readonly string[] {
 }
 
 /** Returns the commands that replace the elements of a set. */
-export function setCommands(
-  table: string,
-  set: 'users' | 'tcp_ports' | 'udp_ports',
-  elements: readonly number[],
-): readonly string[] {
+export function setCommands(table: string, set: string, elements: readonly (number | string)[]): readonly string[] {
   const flush = `flush set ${table} ${set}`;
 
   return elements.length === 0 ? [flush] : [flush, `add element ${table} ${set} { ${elements.join(', ')} }`];
@@ -104,6 +100,6 @@ function udpCommands(table: string, { header, address }: (typeof families)[numbe
   ];
 }
 
-function expiringSet(table: string, name: string, type: string, seconds: number): string {
+export function expiringSet(table: string, name: string, type: string, seconds: number): string {
   return `add set ${table} ${name} { type ${type}; flags dynamic, timeout; timeout ${seconds}s; size ${flowsMax}; }`;
 }

@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { randomInt } from 'node:crypto';
 import { existsSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
-import type { Isolation } from '../../../hosting/index.ts';
+import type { Assignment, Isolation } from '../../../hosting/index.ts';
 import { buildNiceness, probeMsMax } from '../limits.ts';
 import { type Mark, markVariable } from '../processTable.ts';
 import type { Terminal } from '../terminal.ts';
@@ -26,8 +26,7 @@ export interface Launch {
 }
 
 /** A command of an application. */
-interface LaunchRequest {
-  readonly app: string;
+interface LaunchRequest extends Pick<Assignment, 'app' | 'localPorts'> {
   readonly isolation: Isolation;
   readonly command: string;
   readonly shell?: 'bash' | undefined;
@@ -97,9 +96,17 @@ export class Launcher {
     }
   }
 
-  /** Returns the user on the host that runs the processes of an application; undefined: that of the peer. */
-  processUidOf(app: string, isolation: Isolation): number | undefined {
-    return isolation === 'jail' && this.#hasJailUsers ? this.#users.jailUidOf(app) : this.uidOf(app, isolation);
+  /**
+   * Returns the user on the host that runs the processes of an application; undefined: that of the peer. A jail with
+   * other grants gets another user, so a new release does not pass its checks with the grants of the old one.
+   */
+  processUidOf(
+    { app, localPorts = [] }: Pick<Assignment, 'app' | 'localPorts'>,
+    isolation: Isolation,
+  ): number | undefined {
+    if (isolation !== 'jail' || !this.#hasJailUsers) return this.uidOf(app, isolation);
+
+    return this.#users.jailUidOf([app, ...localPorts].join(' '));
   }
 
   /** Returns a user for the jails of an application that no process with a network has; undefined if there can be none. */
@@ -164,14 +171,14 @@ export class Launcher {
     return { words, uid: undefined, mark: { kind: 'group', id } };
   }
 
-  #jailWords({ app, places, isNobody, ignoresModes, isOffline }: LaunchRequest): readonly string[] {
+  #jailWords({ app, localPorts, places, isNobody, ignoresModes, isOffline }: LaunchRequest): readonly string[] {
     const bwrap = realpathSync(this.#bwrap!);
     // A setuid bwrap grants no capabilities.
     const isSetuid = (statSync(bwrap).mode & 0o4000) !== 0;
     const capabilities = ignoresModes && !isSetuid ? readCapability : [];
     const words = [bwrap, ...capabilities, ...jailArguments(places, undefined, isNobody ? nobodyUid : undefined)];
 
-    const uid = isOffline ? this.offlineUidOf(app) : this.processUidOf(app, 'jail');
+    const uid = isOffline ? this.offlineUidOf(app) : this.processUidOf({ app, localPorts }, 'jail');
     if (uid === undefined) return words;
     if (this.#perl === undefined) throw new Error('perl is missing');
 
