@@ -121,6 +121,28 @@ test.each(kinds)('JAIL-1 to JAIL-3: $name', async ({ expected, start, port }) =>
   }).toEqual(expected);
 });
 
+test('CONT-3: a container reaches only the services with which it shares a network', async () => {
+  const compose = `services:
+  front: { image: busybox, networks: [outer] }
+  api: { image: busybox, networks: [outer, inner] }
+  back: { image: busybox, networks: [inner] }
+  cache: { image: "redis:7", networks: [inner] }
+networks: { outer: {}, inner: {} }`;
+  await deployFiles(bed.first, 'tiers', { 'compose.yaml': compose });
+
+  const addressOf = async (name) => (await command('exec tiers.api', `grep -w ${name}$ /etc/hosts`)).split('\t')[0];
+  const container = (await command('exec tiers.back', 'hostname -i')).trim();
+  const targets = ['back 80', `${await addressOf('back')} 80`, `${container} 80`, `${await addressOf('cache')} 6379`];
+  const probe = [...targets, 'api 80'].map(
+    (to) => `timeout 3 nc ${to} -e true 2> /dev/null && echo open || echo closed`,
+  );
+  const reachedFrom = async (service) => (await command(`exec tiers.${service}`, probe.join('; '))).trim().split('\n');
+
+  await eventually(async () => expect(await reachedFrom('api')).toEqual(Array(5).fill('open')));
+  expect(await reachedFrom('front')).toEqual([...targets.map(() => 'closed'), 'open']);
+  expect(await command('exec tiers.front', 'env')).not.toContain('redis://');
+});
+
 test('an instance writes its kept folder, and the status has no complaint', async () => {
   expect(await command('exec shop.web', 'echo kept > data/file; cat data/file; test -w . || echo read-only')).toBe(
     'kept\nread-only\n',

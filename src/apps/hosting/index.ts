@@ -329,6 +329,7 @@ export {
   hasRequestLimits,
   type ImageSource,
   type InstalledExtensions,
+  isApartFrom,
   isInitMount,
   keeperOf,
   keptPathsOf,

@@ -77,6 +77,7 @@ function serviceLines(service: StoredService): readonly string[] {
     ['scaling', isUnscaled ? `none without goal or backlog, so it stays at ${instances.min}` : undefined],
     ['variables', [...Object.keys(service.environment), ...service.secrets].join(', ')],
     ['also named', service.aliases?.join(', ')],
+    ['apart from', service.container?.apartFrom?.join(', ')],
     ...outlookRows(service),
   ];
 

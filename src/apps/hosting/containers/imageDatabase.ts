@@ -1,4 +1,11 @@
-import { isInitMount, kindOf, type Mount, type PinnedImage, type StoredService } from '../service/index.ts';
+import {
+  isApartFrom,
+  isInitMount,
+  kindOf,
+  type Mount,
+  type PinnedImage,
+  type StoredService,
+} from '../service/index.ts';
 import { hasFolder, managedEngineOf, type StoreSituation } from './replacementChoice.ts';
 
 /** `elsewhere`: in a volume, or in a store that runs without an image. Data keeps the programs that it began with. */
@@ -13,7 +20,7 @@ export function dataPlaceOf(service: StoredService, situation: StoreSituation): 
   return engine !== undefined || databases.has(name) || hasFolder(service, situation) ? 'elsewhere' : 'nowhere';
 }
 
-/** Turns a container into a managed database, which all other containers then use. */
+/** Turns a container into a managed database, which all other containers in its networks then use. */
 export function withImageDatabase(
   services: readonly StoredService[],
   name: string,
@@ -22,7 +29,8 @@ export function withImageDatabase(
   return services.map((service) => {
     if (service.name === name) return databaseFor(service, image);
 
-    return kindOf(service) === 'container' ? { ...service, uses: [...service.uses, name] } : service;
+    const isUser = kindOf(service) === 'container' && !isApartFrom(service.container, name);
+    return isUser ? { ...service, uses: [...service.uses, name] } : service;
   });
 }
 

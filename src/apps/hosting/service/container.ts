@@ -98,6 +98,8 @@ export interface Container {
   readonly udpPorts?: readonly UdpPort[] | undefined;
   /** It reaches only the services of its application. */
   readonly isInternal?: true | undefined;
+  /** The services with which it shares no network. It does not reach them, and they list it too. */
+  readonly apartFrom?: readonly string[] | undefined;
   readonly mounts: readonly Mount[];
   readonly check?: ContainerCheck | undefined;
   readonly waitsFor?: readonly StartCondition[] | undefined;
@@ -156,3 +158,7 @@ export const defaultCapabilities: readonly string[] = [
 ];
 
 export const volumeNamePattern = /^\w[\w.-]{0,199}$/;
+
+export function isApartFrom(container: Container | undefined, service: string | undefined): boolean {
+  return service !== undefined && container?.apartFrom?.includes(service) === true;
+}

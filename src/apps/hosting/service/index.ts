@@ -7,6 +7,7 @@ export {
   type DeployedPath,
   defaultCapabilities,
   type ImageSource,
+  isApartFrom,
   type Mount,
   type PinnedImage,
   type PostgresBuild,

@@ -68,6 +68,10 @@ export async function completePlan(completion: Completion): Promise<Result<AppPl
   if (hasResourceFields && !(await reachesLevel(completion.root, levelFor.resourceLoops)))
     return failure('priority and sleep need the current version on all peers. Upgrade them first');
 
+  const hasNetworks = plan.services.some(({ container }) => container?.apartFrom);
+  if (hasNetworks && !(await reachesLevel(completion.root, levelFor.safeDefaults)))
+    return failure('separate networks need the current version on all peers. Upgrade them first');
+
   if (!needsContainerLevel(plan)) return checkedPlan(plan);
 
   const level = needsNetworkLevel(plan) ? levelFor.containerNetworks : levelFor.containers;

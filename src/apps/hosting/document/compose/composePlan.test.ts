@@ -221,6 +221,20 @@ test.each([
   expect([first.container.isInternal, first.publicPorts?.length]).toEqual([isInternal, count]);
 });
 
+test.each([
+  ['[front]', '[back]', ['cache'], ['web']],
+  ['[front]', '[back, front]', undefined, undefined],
+  ['[front]', '[renamed]', undefined, undefined],
+  ['[]', '[back]', ['cache'], ['web']],
+])('CONT-3: services in the networks %s and %s', (ofWeb, ofCache, ...apart) => {
+  const { plan } = outcomeOf(`services:
+  web: { image: a, networks: ${ofWeb} }
+  cache: { image: b, networks: ${ofCache} }
+networks: { front: { name: public }, renamed: { name: public }, back: {} }`);
+
+  expect(planSchema.parse(plan.value.file).services.map(({ container }) => container.apartFrom)).toEqual(apart);
+});
+
 test('any value of any key gives problems, or a plan that the peers accept', () => {
   const anyOf = (words: string) => fc.constantFrom(...words.split(/\s+/));
   const anyKey =

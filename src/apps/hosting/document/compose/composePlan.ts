@@ -14,6 +14,7 @@ import { itemsOf, textOf } from './model/values.ts';
 import { normalisedName } from './names.ts';
 import { publishPorts } from './publicPorts.ts';
 import { checkProtection, routeRequests } from './routing/routes.ts';
+import { separateNetworks } from './separation.ts';
 import type { Draft } from './service/draft.ts';
 import { readApplicationKeys } from './service/ownKeys.ts';
 import { readService } from './service/serviceReader.ts';
@@ -106,7 +107,7 @@ function draftsOf(
   findings: Findings,
 ): readonly Draft[] {
   const { model, variablesOf } = loaded;
-  checkTopLevel(model, findings);
+  checkKeys(model, topKeys, findings);
 
   const drafts = enabledServices(loaded, findings).map((one) =>
     readService(one, { model, project, findings, remembered, variables: variablesOf(one.key) }),
@@ -126,6 +127,7 @@ function planOf(
 ): ComposePlan {
   mountBinds(drafts, name);
   publishPorts(drafts);
+  separateNetworks(drafts);
 
   const request = { app: name, options: domains, setup };
   if (project.environment !== undefined) dropInheritedDomains(drafts, request);
@@ -157,14 +159,6 @@ function planOf(
     values: Object.fromEntries(values),
     sources: files,
   };
-}
-
-function checkTopLevel(model: Setting, findings: Findings): void {
-  checkKeys(model, topKeys, findings);
-
-  const networks = at(model, 'networks');
-  if (membersOf(networks).length > 0)
-    findings.note(networks!, 'all services of the application reach each other, whatever their networks');
 }
 
 function enabledServices({ model, profiles }: ComposeModel, findings: Findings): readonly Setting[] {

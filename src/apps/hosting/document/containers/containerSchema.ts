@@ -106,6 +106,7 @@ export const containerSchema = z.strictObject({
     .max(publicPortsMax)
     .optional(),
   isInternal: flag,
+  apartFrom: z.array(hostNameSchema).max(partsMax).optional(),
   mounts: z.array(mountSchema).max(mountsMax),
   check: z
     .object({

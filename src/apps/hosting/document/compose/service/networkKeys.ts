@@ -55,11 +55,17 @@ export function checkNetwork(name: string, { model, findings }: Draft): void {
   checkKeys(at(model, 'networks', name), declarationKeys, findings);
 }
 
-/** As with Docker, a container that is only on internal networks has no way out, and no published ports. */
-export function readInternal({ definition, model, container, ports, findings }: Draft): void {
+/** Returns the keys of the networks of a service. */
+export function networkKeysOf({ definition }: Draft): readonly string[] {
   const named = membersOf(at(definition, 'networks')).map(({ key }) => key);
-  const networks = named.length > 0 ? named : ['default'];
-  if (!networks.every((name) => flagOf(at(model, 'networks', name, 'internal')))) return;
+
+  return named.length > 0 ? named : ['default'];
+}
+
+/** As with Docker, a container that is only on internal networks has no way out, and no published ports. */
+export function readInternal(draft: Draft): void {
+  const { definition, model, container, ports, findings } = draft;
+  if (!networkKeysOf(draft).every((name) => flagOf(at(model, 'networks', name, 'internal')))) return;
 
   container.isInternal = true;
   container.udpPorts &&= container.udpPorts.map(({ target }) => ({ target }));

@@ -1,4 +1,4 @@
-import type { Endpoint, EndpointInstance } from '../../../../hosting/index.ts';
+import { type Endpoint, type EndpointInstance, isApartFrom } from '../../../../hosting/index.ts';
 import type { ContainerTask } from '../../../workload/index.ts';
 import { AddressPool, instanceRange, serviceRange } from './addresses.ts';
 
@@ -13,6 +13,9 @@ interface LocalContainer {
   readonly app: string;
   readonly id: string;
 }
+
+/** A container that looks up names. */
+type Resolving = Pick<ContainerTask, 'app' | 'container'>;
 
 /** Returns the host name of a container that has no other. */
 export function hostnameOf(id: string): string {
@@ -76,8 +79,9 @@ export class AddressTable {
   }
 
   /** Returns addresses by the names of services. Programs listen on the name of their own, so that has the address `own`. */
-  serviceNamesFor(app: string, ownService: string | undefined, own: string): ReadonlyMap<string, string> {
-    const pairs = this.endpointsOf(app).flatMap(({ service, names }) => {
+  serviceNamesFor(task: Resolving, ownService: string | undefined, own: string): ReadonlyMap<string, string> {
+    const { app } = task;
+    const pairs = this.#endpointsNear(task).flatMap(({ service, names }) => {
       const address = service === ownService ? own : this.#services.of(`${app} ${service}`);
 
       return [...names, `${app}-${service}-1`].map((name) => [name, address] as const);
@@ -87,10 +91,14 @@ export class AddressTable {
   }
 
   /** Returns addresses by the host names of containers. */
-  instanceNamesFor(app: string): ReadonlyMap<string, string> {
-    const instances = this.endpointsOf(app).flatMap(containersOf);
+  instanceNamesFor(task: Resolving): ReadonlyMap<string, string> {
+    const instances = this.#endpointsNear(task).flatMap(containersOf);
 
-    return new Map(instances.map(({ id }) => [hostnameOf(id), this.addressOfInstance(app, id)]));
+    return new Map(instances.map(({ id }) => [hostnameOf(id), this.addressOfInstance(task.app, id)]));
+  }
+
+  #endpointsNear({ app, container }: Resolving): readonly Endpoint[] {
+    return this.endpointsOf(app).filter(({ service }) => !isApartFrom(container, service));
   }
 
   #destinationsOf(endpoint: Endpoint): readonly (readonly [string, Destination])[] {

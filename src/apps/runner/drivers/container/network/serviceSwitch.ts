@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import type { Endpoint, EndpointInstance } from '../../../../hosting/index.ts';
+import { type Endpoint, type EndpointInstance, isApartFrom } from '../../../../hosting/index.ts';
 import { connectDatagrams, serveFlows, type TcpTarget } from '../../../links/index.ts';
 import { Namespace } from '../../../machine/index.ts';
 import { type ContainerTask, serviceOf } from '../../../workload/index.ts';
@@ -153,30 +153,33 @@ export class ServiceSwitch {
   }
 
   #namesFor({ task }: Member, own: string): ReadonlyMap<string, string> {
-    return this.#addresses.serviceNamesFor(task.app, serviceOf(task), own);
+    return this.#addresses.serviceNamesFor(task, serviceOf(task), own);
   }
 
   #scopeOf(address: string): NameScope | undefined {
     const member = this.#members.get(address);
     if (member === undefined) return undefined;
 
-    const { app, container } = member.task;
-    const names = new Map([...this.#addresses.instanceNamesFor(app), ...this.#namesFor(member, address)]);
+    const { container } = member.task;
+    const names = new Map([...this.#addresses.instanceNamesFor(member.task), ...this.#namesFor(member, address)]);
     return { names, reachesOutside: !container.isInternal, servers: container.nameServers ?? [] };
   }
 
   #routedContainers(): readonly RoutedContainer[] {
     const open = new Map([...this.#members].map(([address, { openPorts }]) => [address, openPorts]));
-    const apps = new Map<string, Set<string>>();
-    const addressesOf = (app: string): Set<string> => apps.get(app) ?? apps.set(app, new Set()).get(app)!;
+    const apps = new Map<string, Map<string, string | undefined>>();
+    const servicesIn = (app: string) => apps.get(app) ?? apps.set(app, new Map()).get(app)!;
 
-    for (const [address, { endpoint }] of this.#addresses.destinations) addressesOf(endpoint.app).add(address);
-    for (const [address, { task }] of this.#members) addressesOf(task.app).add(address);
+    for (const [address, { endpoint }] of this.#addresses.destinations)
+      servicesIn(endpoint.app).set(address, endpoint.service);
+    for (const [address, { task }] of this.#members) servicesIn(task.app).set(address, serviceOf(task));
 
     return [...this.#members].map(([address, { task }]) => ({
       address,
       source: this.#addresses.addressOfCaller(task.app, callerOf(task)) ?? address,
-      reachable: [...addressesOf(task.app)],
+      reachable: [...servicesIn(task.app)].flatMap(([one, service]) =>
+        isApartFrom(task.container, service) ? [] : one,
+      ),
       routes: directRoutesOf({ ...task, service: serviceOf(task) }, this.#addresses, open),
     }));
   }
@@ -223,6 +226,7 @@ export class ServiceSwitch {
     const member = this.#members.get(source);
     const { endpoint, instance } = this.#addresses.destinations.get(address) ?? {};
     if (endpoint === undefined || member?.task.app !== endpoint.app) return undefined;
+    if (isApartFrom(member.task.container, endpoint.service)) return undefined;
 
     const { app, service, kind } = endpoint;
     const { task } = member;

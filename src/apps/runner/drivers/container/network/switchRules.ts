@@ -7,7 +7,7 @@ export interface RoutedContainer {
   readonly address: string;
   /** The source of its connections to services. */
   readonly source: string;
-  /** All addresses of its application. */
+  /** All addresses of its application in its networks. */
   readonly reachable: readonly string[];
   readonly routes: readonly DirectRoute[];
 }
