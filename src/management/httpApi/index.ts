@@ -157,6 +157,7 @@ export {
 } from './operations.ts';
 export type { CellGroup, Finding, OverviewApp, OverviewPeer, OverviewReport, Severity } from './overview.ts';
 export { type PolicyReport, policyBytesMax, type SettingReport } from './policy.ts';
+export { jsonWithoutProgramOutput, withoutProgramOutput } from './programOutput.ts';
 export { problemsIn, type SelfTestKind, type SelfTestProblem, type SelfTestResult, selfTestKinds } from './selfTest.ts';
 export { size } from './size.ts';
 export type {

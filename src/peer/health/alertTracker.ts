@@ -1,4 +1,4 @@
-import { type Condition, textOfCondition } from '../../management/httpApi/index.ts';
+import { type Condition, textOfCondition, withoutProgramOutput } from '../../management/httpApi/index.ts';
 import { alertsMax, flappingHoldMs, newerKindAfterMs, resolveAfterMs } from './limits.ts';
 import { isAboutMaintained, isAboutPlannedWork, isExpectedDuring } from './plannedWork.ts';
 import { rowOf } from './table.ts';
@@ -69,7 +69,7 @@ export class AlertTracker {
   }
 
   #onPresent(condition: Condition, planned: readonly Condition[], { isSender, monotonicMs, wallMs }: AlertCheck): void {
-    const { id, severity, cause } = condition;
+    const { id, severity } = condition;
     const known = this.#tracked.get(id);
     if (known === undefined && (!isSender || this.#tracked.size >= alertsMax)) return;
 
@@ -77,8 +77,11 @@ export class AlertTracker {
     const firstMs = known === undefined || isExpectedDuring(planned, condition) ? monotonicMs : known.firstMs;
     const afterMs = rowOf(condition)?.alert?.afterMs ?? newerKindAfterMs;
 
+    // The receivers of alerts have no right to read logs.
+    const cause = withoutProgramOutput(condition.cause);
+
     this.#tracked.set(id, {
-      alert: { id, severity, cause, text: textOfCondition(condition), sinceMs },
+      alert: { id, severity, cause, text: textOfCondition({ ...condition, cause }), sinceMs },
       isFiring: known?.isFiring === true || monotonicMs - firstMs >= afterMs,
       firstMs,
       lastMs: monotonicMs,

@@ -377,3 +377,14 @@ test('the output of a program becomes one line of limited length', () => {
   const [{ cause }] = assess(observed({ instance: { state: 'failing', problem } })).conditions;
   expect(cause).toMatch(/^[ -~]+(😀){100,400} ?…$/u);
 });
+
+test('an alert has no output of a program', () => {
+  const tracker = new AlertTracker([], 0);
+  const { conditions } = assess(observed({ instance: { state: 'failing', problem: 'exit code 1, Error: hush' } }));
+  for (const monotonicMs of [0, 3_600_000])
+    tracker.update({ conditions, isObserved: () => true, isSender: true, monotonicMs, wallMs: nowMs });
+
+  expect(JSON.stringify(conditions)).toContain('hush');
+  expect(tracker.firing[0].text).toContain('exit code 1. ');
+  expect(JSON.stringify(tracker.firing)).not.toContain('hush');
+});

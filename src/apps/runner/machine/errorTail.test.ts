@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withoutProgramOutput } from '../../../management/httpApi/index.ts';
 import { ErrorTail } from './errorTail.ts';
 
 test.each([
@@ -44,6 +45,13 @@ test('a panic from long ago explains no exit', () => {
   tail.append(Buffer.from(`panic: recovered\n\t/src/main.go:8 +0x1d\n${'at work\n'.repeat(1_000)}no database\n`));
 
   expect(tail.explain('exit code 1')).toBe('exit code 1, no database');
+});
+
+test.each(['exit code 1', 'signal SIGUSR1'])('the output after %s can be removed from a sentence', (ending) => {
+  const tail = new ErrorTail();
+  tail.append(Buffer.from('Error: c2VjcmV0 is invalid\n'));
+
+  expect(withoutProgramOutput(`web.1 has ended: ${tail.explain(ending)}.`)).toBe(`web.1 has ended: ${ending}.`);
 });
 
 test('the reason has no secret, and no password of a URL', () => {

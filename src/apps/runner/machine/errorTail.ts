@@ -37,7 +37,7 @@ export class ErrorTail {
 
   /**
    * Appends the reason to `ending`: the panic before a stack of Go, the last line with an error, or else the last line.
-   * It hides `secrets`, because the role `read` and the receivers of alerts see the result.
+   * It hides `secrets`, because the result is stored. `withoutProgramOutput` finds the reason by its place after `ending`.
    */
   explain(ending: string, secrets: readonly string[] = []): string {
     const lines = this.#text.split('\n').map((line) => line.trim());

@@ -10,6 +10,11 @@ import { receivers } from './receivers.ts';
 import { sendTestAlerts } from './testAlerts.ts';
 
 vi.mock('./limits.ts', async (original) => ({ ...(await original()), mailMsMax: 3_000 }));
+// 127.0.0.2 stands for another machine.
+vi.mock('../../../foundation/base/index.ts', async (original) => ({
+  ...(await original()),
+  isLoopback: (host: string) => host === '127.0.0.1',
+}));
 
 const origin = { systemId: '1f', peer: 'a' };
 const password = 'hush/hush';
@@ -76,6 +81,16 @@ test.each([
 
   expect(await problemOf(urlOf(`${scheme}://${login}${address}`))).toMatch(problem);
   expect([logins, mails]).toEqual([[], []]);
+});
+
+test.each([
+  ['no STARTTLS', { disabledCommands: ['STARTTLS'] }, /^TLS failed/],
+  ['an unknown certificate', {}, /self.signed/],
+])('a relay beyond loopback with %s gets no mail', async (_, options, problem) => {
+  const { address, mails } = await startServer(options, '127.0.0.2');
+
+  expect(await problemOf(urlOf(`smtp://${address}`))).toMatch(problem);
+  expect(mails).toEqual([]);
 });
 
 test('a server with the certificate of another host never gets the login', async () => {

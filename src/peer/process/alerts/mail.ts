@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { isLoopback } from '../../../foundation/base/index.ts';
 import type { MailAccess } from '../../../management/autopilot/index.ts';
 import { type CallFailure, explanationOf } from './callFailure.ts';
 import { mailLoginRetryMs, mailMsMax, mailResponseBytesMax, mailRetryMs, refusalTextMax } from './limits.ts';
@@ -64,15 +65,16 @@ function messageOf({ from, to }: MailAccess, mail: Mail): Promise<Buffer> {
 /** Returns the recipients that the server has refused. */
 function deliver(socket: Socket, access: MailAccess, message: Buffer, signal: AbortSignal): Promise<readonly string[]> {
   const { scheme, host, login, from, to } = access;
+  // A relay on this machine often has a self-signed certificate, or none.
+  const needsTls = login !== undefined || scheme === 'smtps' || !isLoopback(socket.remoteAddress ?? '');
   const connection = new SmtpConnection({
     connection: socket,
     host,
     // Some relays refuse the greeting of a machine without a domain.
     name: from.slice(from.lastIndexOf('@') + 1),
     secure: scheme === 'smtps',
-    requireTLS: login !== undefined,
-    // A relay without a login may also speak plain text, and a local one often has a self-signed certificate.
-    tls: { rejectUnauthorized: login !== undefined || scheme === 'smtps' },
+    requireTLS: needsTls,
+    tls: { rejectUnauthorized: needsTls },
     maxResponseSize: mailResponseBytesMax,
   });
 

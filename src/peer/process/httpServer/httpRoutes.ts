@@ -8,6 +8,7 @@ import { otherSystemStatus, systemHeader } from '../../../management/httpApi/ind
 import { accessControl, mustHaveToken, type Operation, type PeerServices, parseInput, reply } from '../http/index.ts';
 import { operations } from '../operations/index.ts';
 import { bodyLimit } from './bodyLimit.ts';
+import { isReport, outputFilter } from './outputFilter.ts';
 import { requestForwarding } from './requestForwarding.ts';
 
 const byRoute = new Map<string, Operation>(operations.map((operation) => [operation.route, operation]));
@@ -37,6 +38,7 @@ export function routes(peer: PeerServices, own: AllowedHosts): Hono {
     const [method = '', path = ''] = operation.route.split(' ');
     if (operation.needsDeployKey) app.on(method, path, deployKeyCheck(peer));
     if (operation.bodyBytesMax !== undefined) app.on(method, path, bodyLimit({ maxSize: operation.bodyBytesMax }));
+    if (peer.security !== undefined && isReport(operation)) app.on(method, path, outputFilter);
     if (operation.isForwardable) app.on(method, path, requestForwarding(peer, operation));
 
     app.on(method, path, async (context) => {
