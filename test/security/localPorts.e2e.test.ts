@@ -47,7 +47,7 @@ beforeAll(async () => {
 }, testMsMax);
 
 test('JAIL-4: a process reaches its own ports, the ingress, published ports and the outside', async () => {
-  const own = ['127.0.0.1:7001', '::1:7001', '127.0.0.1:7002'];
+  const own = ['127.0.0.1:7001', '::1:7001', `${bed.first.host}:7002`];
   const shared = ['127.0.0.1:80', `${bed.first.host}:1883`, `${bed.machine('b').host}:3306`];
 
   expect(await reach('shop', ...own, ...shared)).toEqual(Array(6).fill('open'));
@@ -62,6 +62,13 @@ test('JAIL-4: builds and commands reach no other application, no port of the pee
   const services = { web: { command: 'exec busybox httpd -f -p $PORT' } };
   expect(reached(await deploy('blog', { build: `node probe.cjs ${targets.join(' ')}`, services }))).toEqual(closed);
   expect(await reach('blog', ...targets)).toEqual(closed);
+});
+
+test('JAIL-4: the port of a process is closed at the address by which containers reach the machine', async () => {
+  const get = (host: string) => bed.first.run(`curl --silent --connect-timeout 1 http://${host}:7002`);
+
+  expect(await get('127.0.0.1')).toBe('hello');
+  await expect(get(bed.first.host)).rejects.toThrow('ended with 28');
 });
 
 test('JAIL-4: the address of a store leads to no other keys', async () => {

@@ -35,7 +35,9 @@ export function localCommands(table: string): readonly string[] {
     rule('refuse', 'meta l4proto tcp reject with tcp reset'),
     rule('refuse', 'reject'),
 
-    ...tcp.map(({ onOwnReply }) => rule('local_output', `${flags} == syn | ack ${onOwnReply}`)),
+    ...tcp.map(({ onOwnReply }) => rule('local_output', `${flags} == syn | ack ${onOwnReply} accept`)),
+    // A container arrives at an address of the machine, as a connection of the peer's user.
+    rule('local_output', `${flags} == syn | ack oif lo ip saddr != 127.0.0.0/8 meta skuid @confined goto refuse`),
     rule('local_output', `${flags} != syn return`),
     ...tcp.map(({ onAnyAttempt }) => rule('local_output', `oif lo ${onAnyAttempt}`)),
     rule('local_output', 'meta skuid @confined goto confine'),
