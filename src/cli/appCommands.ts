@@ -293,9 +293,12 @@ function addCertificateCommand(program: Command, add: Add): void {
     'request',
     'get and renew certificates for all domains by ACME, and accept the terms of the authority',
   )
-    .requiredOption('--email <address>', 'where the authority reaches you')
+    .option('--email <address>', 'where the authority reaches you')
     .option('--directory <url>', "the authority (default: that of Let's Encrypt)")
     .action(async (options) => (await import('./apps/certificates.ts')).requestCertificates(options));
+  add(certificate, 'off', 'get no certificates for new domains, because a proxy of yours ends TLS').action(
+    async (options) => (await import('./apps/certificates.ts')).stopRequests(options),
+  );
   add(certificate, 'remove <domain>', 'remove the certificate of a domain').action(async (domain, options) =>
     (await import('./apps/certificates.ts')).removeCertificate(domain, options),
   );

@@ -37,7 +37,10 @@ test('a machine that does not qualify stops the command before any machine chang
 }, async () => {
   const { laptop, server, mirrorOptions } = await serversForTest(bedForTest(), ['a', 'b', 'c']);
   const expectRefusal = async (targets: string, reason: RegExp) => {
-    const output = await failureOf(laptop, `selfman machine add root@a.example.org ${targets} ${mirrorOptions}`);
+    const output = await failureOf(
+      laptop,
+      `selfman machine add --no-certificates root@a.example.org ${targets} ${mirrorOptions}`,
+    );
 
     expect(output).toMatch(reason);
     expect(output).toContain('Nothing was changed on any machine.');
@@ -58,7 +61,7 @@ test('a machine that does not qualify stops the command before any machine chang
   await laptop.on('c', 'rm /etc/ssh/ssh_host_*; ssh-keygen -A; systemctl restart ssh');
   await expectRefusal('root@c.example.org', /root@c.example.org: Its host key differs .* ssh-keygen -f /);
 
-  const plan = await laptop.run(`selfman machine add root@a.example.org --check`);
+  const plan = await laptop.run(`selfman machine add --no-certificates root@a.example.org --check`);
   expect(plan).toMatch(/install Node 26\.\d+\.\d+ from nodejs.org/);
   expect(plan).toContain('create a system');
 
@@ -72,7 +75,7 @@ test('machine add completes after interruptions, and machine remove keeps the da
 }, async () => {
   const bed = bedForTest();
   const { laptop, server, mirror, mirrorOptions } = await serversForTest(bed, ['a', 'b', 'c']);
-  const add = `selfman machine add root@a.example.org ada@b.example.org:22 root@c.example.org -i key ${mirrorOptions}`;
+  const add = `selfman machine add --no-certificates root@a.example.org ada@b.example.org:22 root@c.example.org -i key ${mirrorOptions}`;
   await laptop.on('b', `${addAda}; ${installSudo}; echo 'ada ALL=NOPASSWD: ALL' > /etc/sudoers.d/ada`);
 
   // The laptop goes away while dpkg works, and one server loses its power.

@@ -61,7 +61,8 @@ test('the tutorial leads from new servers to an application with a domain, backu
   const run = (line: string) => {
     if (line.startsWith('curl')) return eventually(() => bed.clients.run(`${line} ${through(bed.first)}`), 120_000);
 
-    return laptop.run(line.startsWith('selfman machine add') ? `${line} ${mirrorOptions}` : line, addMsMax);
+    const options = `${mirrorOptions} --acme-directory ${world.directory}`;
+    return laptop.run(line.startsWith('selfman machine add') ? `${line} ${options}` : line, addMsMax);
   };
 
   for (const { language, heading, body } of tutorialBlocks('2. Form a system', world)) {
@@ -131,7 +132,8 @@ test.each(sized({ small: [], large: starts }))(
     const byHand = blocksOf('run.md', 'Set up servers by hand', 'Start');
 
     for (const { language, heading, body } of [...byHand, ...tutorialBlocks('3. Deploy an application', world)]) {
-      const lines = body.replaceAll('203.0.113.7', bed.first.host).split('\n');
+      const local = body.replace('--email', `--directory ${world.directory} --email`);
+      const lines = local.replaceAll('203.0.113.7', bed.first.host).split('\n');
 
       if (language !== 'sh') writeFiles(bed.first.home, { [heading!]: body });
       else for (const name of places[heading ?? 'on a']) for (const line of lines) await run(bed.machine(name), line);

@@ -27,7 +27,6 @@ export function tutorialBlocks(from: string, world: Awaited<ReturnType<typeof st
     ...block,
     body: block.body
       .replace(/https:\S+s3\.example\.org\S+/, world.repository)
-      .replaceAll('https://example.org', world.receiver)
-      .replace('--email', `--directory ${world.directory} --email`),
+      .replaceAll('https://example.org', world.receiver),
   }));
 }

@@ -45,7 +45,7 @@ test('a broken runc, a Node that does not start and a machine that never returns
   symlinkSync(earlier, join(mirror.folder, 'earlier'));
   const withEarlierNode = `--node-mirror ${mirror.url}/earlier --node-checksums ${earlier}/SHASUMS256.txt`;
 
-  await laptop.run(`selfman machine add ${targets} ${withEarlierNode}`, addMsMax);
+  await laptop.run(`selfman machine add --no-certificates ${targets} ${withEarlierNode}`, addMsMax);
   await setMaintenance({ timeout: '100 s' });
 
   await publishUpdate(

@@ -68,7 +68,7 @@ test('a system of Debian 12 moves to Debian 13 with all kinds of data, and loses
     'apt-get update; apt-get download runc; dpkg-deb --extract runc_* files; cp files/usr/sbin/runc /usr/bin',
   );
   await laptop.run(
-    `selfman machine add ${older.map((name) => `root@${name}.example.org`).join(' ')} ${mirrorOptions}`,
+    `selfman machine add --no-certificates ${older.map((name) => `root@${name}.example.org`).join(' ')} ${mirrorOptions}`,
     addMsMax,
   );
   expect(await laptop.on('a', 'apt-mark showmanual postgresql postgresql-15 runc')).toBe('postgresql-15\n');

@@ -47,7 +47,7 @@ test('the first lines of the README deploy a Compose file on a new guest and two
       `mkdir -p /etc/containers/registries.conf.d; echo '${hub}' > /etc/containers/registries.conf.d/hub.conf`,
     );
 
-  await laptop.run(`${readme('selfman machine add')} ${mirrorOptions}`, addMsMax);
+  await laptop.run(`${readme('selfman machine add')} --no-certificates ${mirrorOptions}`, addMsMax);
 
   writeFiles(join(laptop.home, 'shop'), shop);
   await laptop.run(`env --chdir shop ${readme('selfman deploy --domain')}`, addMsMax);

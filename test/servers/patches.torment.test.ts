@@ -16,7 +16,9 @@ test('three servers install an update and reboot in turn under load, and alert n
   const { alerts, setMaintenance } = startAlerts(bed, laptop);
   const targets = names.map((name) => `root@${name}.example.org`).join(' ');
 
-  expect(await laptop.run(`selfman machine add ${targets} ${mirrorOptions}`, addMsMax)).toMatch(/^c( +passed){6}$/m);
+  expect(await laptop.run(`selfman machine add --no-certificates ${targets} ${mirrorOptions}`, addMsMax)).toMatch(
+    /^c( +passed){6}$/m,
+  );
   await deployLedger(laptop);
   await setMaintenance({ mode: 'advise' });
 

@@ -59,7 +59,10 @@ test('servers behind the NAT of two providers form a system, follow Node, and ke
   for (const name of names) writeFiles(server(name).root, { ...files, 'etc/wireguard/mesh.conf': '' });
 
   const targets = names.map((name) => `root@${name}.example.org`).join(' ');
-  const added = await laptop.run(`selfman machine add ${targets} --public --node-checksums ${checksums}`, addMsMax);
+  const added = await laptop.run(
+    `selfman machine add --no-certificates ${targets} --public --node-checksums ${checksums}`,
+    addMsMax,
+  );
   expect(added).toContain('It is behind NAT, with the public address 203.0.113.2');
   expect((await laptop.run('selfman network')).match(/direct/g)).toHaveLength(6);
 

@@ -522,6 +522,22 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: an instance listens beyond loopback on a peer that cannot close its ports."
           description: selfman status has the cause. Let the program listen on the address in HOST, or run the peer as root, with nftables installed.
+      - alert: SelfmanDomainWithoutHttps
+        expr: (max by (job, subject, app) (selfman_condition{kind="plain-http"} or (ALERTS{alertname="SelfmanDomainWithoutHttps", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="plain-http"} or (ALERTS{alertname="SelfmanDomainWithoutHttps", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanDomainWithoutHttps", alertstate="firing"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a public ingress serves a public domain without a certificate, and the system orders none."
+          description: selfman status has the cause. Run selfman certificate request. If a proxy of yours ends TLS, run selfman certificate off.
+      - alert: SelfmanInheritedName
+        expr: (max by (job, subject, app) (selfman_condition{kind="inherited-name"} or (ALERTS{alertname="SelfmanInheritedName", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="inherited-name"} or (ALERTS{alertname="SelfmanInheritedName", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanInheritedName", alertstate="firing"})
+        for: 300s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: an application answers a name that no file or option gives it. Its next deployment ends that."
+          description: selfman status has the cause. Keep a name with selfman domains add DOMAIN {{ $labels.app }}, or drop it with selfman domains remove DOMAIN {{ $labels.app }}.
       - alert: SelfmanBackupFailing
         expr: (max by (job, subject, app) (selfman_condition{kind="backup"} or (ALERTS{alertname="SelfmanBackupFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="backup"} or (ALERTS{alertname="SelfmanBackupFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanBackupFailing", alertstate="firing"})
         for: 0s

@@ -38,6 +38,12 @@ export interface AppPlan {
   readonly hasClosedPorts?: true | undefined;
   readonly remembered?: Remembered | undefined;
   readonly commit?: Commit | undefined;
+  /** COPY-1: what it may do if it has the data of another application. */
+  readonly copies?: { readonly isPublic?: true | undefined; readonly isOnline?: true | undefined } | undefined;
+  /** The names that version 0.7.0 has served by their first label. Only the migration gives them. */
+  readonly inheritedNames?: readonly string[] | undefined;
+  /** Set by the peer. Missing if `withFormerAccess` has yet to migrate it. */
+  readonly hasExplicitAccess?: true | undefined;
 }
 
 /** Files, settings and secrets together. */

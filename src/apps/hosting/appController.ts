@@ -23,6 +23,7 @@ import { MemoryLedger } from './memory/ledger.ts';
 import { withMeasuredUse } from './memory/measuredUse.ts';
 import { byPriority, Evictions } from './memory/priority.ts';
 import { MemoryRelief } from './memory/relief.ts';
+import { withMigratedAccess } from './migrations/formerAccess.ts';
 import type { PlacedApp } from './order.ts';
 import { type AppSnapshot, place } from './placement.ts';
 import { isSettling } from './points/guard.ts';
@@ -52,6 +53,8 @@ export interface ReconcileInput {
   readonly mayScale: boolean;
   /** Whether they allow it to move and stop instances for lack of memory. */
   readonly mayRelieve?: boolean;
+  /** All peers know the settings that migrations write. */
+  readonly mayMigrate?: boolean;
   /** Missing: no application sleeps. */
   readonly sleep?: SleepInput;
   readonly allowed: Allowance;
@@ -136,9 +139,12 @@ export class AppController {
 
     const apps = input.apps.map(({ app }) => app);
     const owners = ownersOf(apps);
+    const hasAllReports = hosts.length >= input.alive.size || this.#durations.ageMs('reports') > peersKnownMs;
+    const mayMigrate = input.mayMigrate && hasAllReports;
     const changes = byPriority(input.apps).flatMap((before) => {
       const decided = this.#decide(before, pass);
-      const change = { ...decided, app: withClaims(decided.app, apps, owners) };
+      const claimed = withClaims(decided.app, apps, owners);
+      const change = { ...decided, app: mayMigrate ? withMigratedAccess(claimed, hosts, owners) : claimed };
       return change.app === before.app && change.placed === before.placed ? [] : [change];
     });
 

@@ -1,4 +1,5 @@
 import { type App, baseOf, releaseOf } from './app.ts';
+import { isPrivateIn } from './domains/access.ts';
 import type { Host, InstanceReport } from './instance.ts';
 import { isClosed, releaseOfService } from './points/guard.ts';
 import { isPublic, type PublicPort, publicPortsOf, type StoredService, specOf } from './service/index.ts';
@@ -38,13 +39,14 @@ export function endpointsOf(app: App, self: string, hosts: readonly Host[]): rea
 
   // The published ports of an application from before version 0.6.0 pass their connections on unread.
   const readsHttp = releaseOf(app, release)?.remembered?.followsHints;
+  const isPrivate = (service: StoredService): boolean => isPrivateIn(app, releaseOf(app, release), service);
 
   return [...new Map(all.map((service) => [service.name, service])).values()].map((service) => ({
     app: app.name,
     service: service.name,
     kind: endpointKindOf(service),
     names: [service.name, ...(service.aliases ?? [])],
-    publicPorts: app.isStopped ? [] : publicPortsOf(service),
+    publicPorts: app.isStopped || isPrivate(service) ? [] : publicPortsOf(service),
     ...(isPublic(service) && { httpPort: service.container?.port, tlsPort: service.container?.tlsPort }),
     release: releaseOfService(app, release, service.name),
     ...((isClosed(app) || app.isRehearsal) && { isClosed: true }),

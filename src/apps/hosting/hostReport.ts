@@ -22,6 +22,8 @@ export function hostReportOf(peer: Pick<HostReport, 'peer' | 'life' | 'isLeaving
     ...(runner.cannotJail && { cannotJail: true }),
     ...(containers && { containers }),
     ...(runner.appUse && { appUse: runner.appUse }),
+    ...(runner.servedNames?.length && { servedNames: runner.servedNames }),
+    ...(runner.lacksRoot && { lacksRoot: true }),
     freeBytes,
     traffic,
     memory,

@@ -165,6 +165,7 @@ export {
   type PeerAddress,
 } from './dns/addressRules.ts';
 export { type AddressType, configuredAddresses, typeOf } from './dns/peerAddresses.ts';
+export { isOfflineIn, offlineProblem, routeAccessOf } from './domains/access.ts';
 export { type Address, addressesIn, isBelow, rootPath, textOfAddress } from './domains/address.ts';
 export { type DomainUrl, domainUrlsOf, mainUrlsOf, urlsOf } from './domains/appUrls.ts';
 export { addressProblem, isOnlyReceiverOf, withRestoredClaims, withTransfer } from './domains/claims.ts';
@@ -199,6 +200,7 @@ export {
   archivePartBytes,
   calmPassMs,
   domainsMax,
+  inheritedNamesMax,
   instancesMax,
   keeperStartMsDefault,
   memoryBytesDefault,

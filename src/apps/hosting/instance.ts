@@ -215,6 +215,10 @@ export interface HostReport {
   readonly blockedPorts?: readonly number[];
   /** By application, for those that may sleep. One with recent clients has no entry. */
   readonly appUse?: Readonly<Record<string, AppUse>> | undefined;
+  /** For applications that await their migration: the names that its ingress has served by their first label. */
+  readonly servedNames?: readonly { readonly app: string; readonly names: readonly string[] }[] | undefined;
+  /** It does not run as root. */
+  readonly lacksRoot?: true | undefined;
 }
 
 declare module '../../store/records/index.ts' {

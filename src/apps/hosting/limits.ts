@@ -195,3 +195,6 @@ export const regressionConfirmMs = 15_000;
 export const brokenKeptMs = 86_400_000;
 /** How long a rollback leaves single instances running while their peers unpack or install its target. */
 export const rollbackFilesMsMax = 300_000;
+
+/** An application keeps this many of the names that it has served by their first label. */
+export const inheritedNamesMax = 50;

@@ -13,6 +13,7 @@ import { postgresLoginScript } from './containers/imageLogin.ts';
 import { type WantedImage, wantedImagesOf } from './containers/imageOrder.ts';
 import { awaitedPortsIn, isStepIn, mayFailIn, reasonToWait } from './containers/startOrder.ts';
 import { type DataSpec, dataNameOf, dataSpecsOf, partsOfDataName, releasesWithData } from './data/dataOrder.ts';
+import { isOfflineIn, type RouteAccess, routeAccessOf } from './domains/access.ts';
 import { type Owner, recipientsOf } from './domains/owners.ts';
 import { type Endpoint, endpointsOf } from './endpoints.ts';
 import {
@@ -92,7 +93,7 @@ export interface Assignment {
   readonly memoryLimitBytes?: number | undefined;
   /** Its volumes began as the backup of another application. */
   readonly hasCopiedData?: true;
-  /** UPDATE-1: its processes reach only the services of its application. */
+  /** UPDATE-1 and COPY-1: its processes reach only the services of its application. */
   readonly isOffline?: true | undefined;
   /** Others wait until it has exited with code 0. */
   readonly isStep?: true;
@@ -130,7 +131,7 @@ export interface Assignment {
 }
 
 /** Where requests to a service go. */
-export interface Route extends RequestLimits {
+export interface Route extends RequestLimits, RouteAccess {
   readonly app: string;
   readonly service: string;
   /** The beginning of the paths that it serves; empty: only other services of the application reach it. */
@@ -206,6 +207,8 @@ export interface RunnerReport
     | 'regressions'
     | 'machineMemory'
     | 'appUse'
+    | 'servedNames'
+    | 'lacksRoot'
   > {
   /** Where it serves applications; empty if it cannot, for the reason in `problem`. */
   readonly ingress: string;
@@ -436,9 +439,9 @@ function assignmentOf(app: App, release: Release, service: StoredService, id: st
     migrationMsMax: app.rollout?.to === release.number && isRollingOut(app) ? app.rollout.migrationMsMax : undefined,
     isolation: isolationOf(service),
     ...grantsOf(release, service),
-    isOffline: app.isRehearsal,
+    isOffline: isOfflineIn(app, release),
     protocol,
-    ...containerOf(app, container, service),
+    ...containerOf(app, release, container, service),
     ...(keeper && { keeper }),
     ...(isStepIn(release, service) && { isStep: true }),
     ...(mayFailIn(release, service) && { mayFail: true }),
@@ -462,10 +465,10 @@ function grantsOf(release: Release, service: StoredService | undefined): Pick<As
   return { localPorts: localPortsOf(release, [service]), privilege: privilegeOf(service) };
 }
 
-function containerOf(app: App, container: Container | undefined, user: Pick<Job, 'memoryBytes'>) {
+function containerOf(app: App, release: Release, container: Container | undefined, user: Pick<Job, 'memoryBytes'>) {
   const memoryLimitBytes = container?.hasNoMemoryLimit ? app.allowed?.memoryBytes : memoryOf(app, user);
   const origin = app.dataFrom !== undefined && ({ hasCopiedData: true } as const);
-  const network = app.isRehearsal && ({ isInternal: true } as const);
+  const network = isOfflineIn(app, release) && ({ isInternal: true } as const);
 
   return container && { container: { ...container, ...network }, memoryLimitBytes, ...origin };
 }
@@ -518,10 +521,10 @@ export function runOf(
     stopMs: first?.stopMs ?? 0,
     ...surroundings(release, like),
     ...(kept && { keep: kept.keep, keepList: kept.keepList, keeper: keeperOf(kept) }),
-    ...containerOf(app, first?.container, like),
+    ...containerOf(app, release, first?.container, like),
     isolation: owner === undefined ? 'any' : isolationOf(owner),
     ...grantsOf(release, owner),
-    isOffline: app.isRehearsal,
+    isOffline: isOfflineIn(app, release),
     isOnce: true,
   };
 }
@@ -548,7 +551,7 @@ export function databaseRunOf(
   const mounts = container.mounts.filter(({ kind }) => kind === 'text');
   return {
     ...run,
-    ...containerOf(app, { ...container, mounts }, database),
+    ...containerOf(app, release, { ...container, mounts }, database),
     command: [postgresLoginScript, `export PGHOST=${name}`, command].join('\n'),
   };
 }
@@ -563,11 +566,12 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
   const takenBack = rollout?.phase === 'back' ? rollout.to : 0;
   const services = new Map(
     [releaseOf(app, canary), releaseOf(app, base)].flatMap((release) =>
-      (release?.services ?? []).map((service) => [service.name, service] as const),
+      (release?.services ?? []).map((stored) => [stored.name, { stored, from: release! }] as const),
     ),
   );
 
-  return [...services.values()].filter(hasInstances).map((stored) => {
+  const routed = [...services.values()].filter(({ stored }) => hasInstances(stored));
+  return routed.map(({ stored, from }) => {
     const { name: service, domains, rates, bodyBytesMax } = stored;
     const path = app.isRehearsal ? '' : stored.path;
     const own = releaseOfService(app, base, service);
@@ -583,6 +587,7 @@ function routesOf(app: App, hosts: readonly Host[]): readonly Route[] {
     return {
       ...common,
       logins: loginsOf(app, service),
+      ...(path !== '' && routeAccessOf(app, from, service)),
       ...(stored.extraAddresses && { extraAddresses: stored.extraAddresses }),
       ...(stored.isUncompressed && { isUncompressed: true }),
       ...(isRollingOut(app) && { isRollingOut: true }),

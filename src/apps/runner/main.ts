@@ -1,6 +1,7 @@
 import type { AddressInfo, Socket } from 'node:net';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
+import { isLoopback } from '../../foundation/base/index.ts';
 import { authenticator, growYoungHeapUnderLoad, keepTickShape } from '../../foundation/network/index.ts';
 import { shortDigest, type Throttling, type UsedService } from '../hosting/index.ts';
 import { DataTier } from './dataTier.ts';
@@ -21,6 +22,7 @@ import {
 import {
   closeInheritedFiles,
   imagesName,
+  isOfApplication,
   Machine,
   orphanMsMax,
   type PublicSocket,
@@ -41,6 +43,7 @@ keepTickShape();
 growYoungHeapUnderLoad();
 
 const tlsPort = 443;
+const isRoot = process.getuid?.() === 0;
 const settings = JSON.parse(process.argv[2]!) as RunnerSettings;
 const folder = join(settings.folder, 'run');
 const credential = new StreamCredential(settings.keys);
@@ -99,6 +102,8 @@ function scheduleReport(): void {
       regressions: ingress.releases.regressions,
       throttled,
       appUse: clients.report,
+      servedNames: ingress.servedNames.report,
+      ...(!isRoot && { lacksRoot: true }),
     });
   });
 }
@@ -180,10 +185,14 @@ const selfTest: SelfTest = new SelfTest({
   },
 });
 /** The log of an application is removed after a day without requests. */
-const requests = new RequestLog((app, lines) => machine.logIn(join(folder, `${app}.requests`)).add(Buffer.from(lines)));
+const accessLogOf = (app: string) => machine.logIn(join(folder, `${app}.requests`));
+const requests = new RequestLog((app, lines) => accessLogOf(app).add(Buffer.from(lines)));
 const proxies = new TrustedProxies(settings.trustedProxies);
 const ingress = new Ingress((app) => tasks.backendsOf(app), links, requests, proxies, clients);
 ingress.onFault = onFault;
+ingress.servedNames.host = { readLog: (app) => accessLogOf(app).lines(), onChange: scheduleReport };
+// On loopback alone, the local name is the public address of an application.
+if (isRoot && settings.ingress.some(({ host }) => !isLoopback(host))) ingress.access.isOfApplication = isOfApplication;
 ingress.webhooks.host = {
   lookUp: () => send({ kind: 'webhookLookup' }),
   onWebhook: (app) => send({ kind: 'webhook', app }),

@@ -1,11 +1,9 @@
 import { minuteText } from '../../foundation/base/index.ts';
-import type { CertificateReport } from '../../management/httpApi/index.ts';
+import { type CertificateReport, letsEncrypt } from '../../management/httpApi/index.ts';
 import { deployKeyIn } from '../connection/deployKey.ts';
 import { fetchJson, fetchText, type PeerFlags } from '../connection/httpClient.ts';
 import { table } from '../core/format.ts';
 import { textIn } from '../project/appFolder.ts';
-
-const letsEncrypt = 'https://acme-v02.api.letsencrypt.org/directory';
 
 function put(path: string, value: object, flags: PeerFlags): Promise<Response> {
   const body = new TextEncoder().encode(JSON.stringify(value));
@@ -28,12 +26,27 @@ export async function removeCertificate(domain: string, flags: PeerFlags): Promi
   );
 }
 
-export async function requestCertificates({
-  email,
-  directory = letsEncrypt,
-  ...flags
-}: PeerFlags & { readonly email: string; readonly directory?: string }): Promise<void> {
+export interface AccountFlags {
+  readonly email?: string | undefined;
+  readonly directory?: string | undefined;
+}
+
+/** Accepts the terms of the authority. */
+export async function turnOrdersOn({ email, directory = letsEncrypt }: AccountFlags, flags: PeerFlags): Promise<void> {
   await put('/certificates', { email, directory }, flags);
+}
+
+export async function turnOrdersOff(flags: PeerFlags): Promise<void> {
+  await fetchText('/certificate-orders', flags, 'DELETE', undefined, deployKeyIn(flags.data));
+}
+
+export async function stopRequests(flags: PeerFlags): Promise<void> {
+  await turnOrdersOff(flags);
+  console.log('Selfman requests no certificates for new domains. It renews those that it has, until you remove them.');
+}
+
+export async function requestCertificates(flags: PeerFlags & AccountFlags): Promise<void> {
+  await turnOrdersOn(flags, flags);
   console.log('Selfman now requests and renews certificates for the domains of all applications.');
   console.log(
     'The certificate authority must reach each domain on port 80. To see the certificates, run: selfman certificate list',

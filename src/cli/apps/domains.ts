@@ -14,7 +14,11 @@ export async function listDomains(flags: PeerFlags & { readonly json?: boolean }
   if (reports.length === 0)
     return console.log('No application has a domain. Name one under domains in its file, or use selfman domains add.');
 
-  const rows = reports.map((report) => [report.address, report.owner, delayOf(report) ?? '']);
+  const rows = reports.map((report) => [
+    report.address,
+    report.owner,
+    report.isInherited ? 'until its next deployment' : (delayOf(report) ?? ''),
+  ]);
   console.log(table(['ADDRESS', 'APPLICATION', ''], rows));
 }
 

@@ -7,6 +7,7 @@ import { Exit } from '../core/exit.ts';
 import { timeText } from '../core/format.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
 import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs } from '../core/limits.ts';
+import { accessLines } from './accessLines.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { RunOutput } from './runOutput.ts';
 import { choiceLines, liveWarnings, returnText, untilServing } from './servingState.ts';
@@ -205,7 +206,7 @@ export async function showLive(app: AppReport, flags: PeerFlags): Promise<void> 
     console.error(`${app.name} gets no requests for ${address}, which belongs to ${owner}. See selfman domains.`);
 
   console.log(liveText(app, await addressesOf(app, flags)));
-  for (const line of previewLines(app)) console.log(line);
+  for (const line of [...accessLines(app), ...previewLines(app)]) console.log(line);
 }
 
 export function previewLines({ name, expiresMs, areJobsHeld, jobs, dataFrom }: AppReport): readonly string[] {

@@ -8,6 +8,7 @@ import { Exit } from '../core/exit.ts';
 import { printChecks, runChecks } from '../maintenance/machineCheck.ts';
 import type { AddFlags } from './addOptions.ts';
 import { messageOf, planWork, printPlan, type Work } from './addPlanning.ts';
+import { type CertificateFlags, certificateStep } from './certificateStep.ts';
 import { ManagedSystem } from './managedSystem.ts';
 import type { RemoteShell } from './remoteShell.ts';
 import { runSteps } from './step.ts';
@@ -16,15 +17,18 @@ import { survey } from './survey.ts';
 const repeatAdvice = 'Fix the cause, and run the same command again. It continues where it has stopped.';
 
 /** Makes machines peers of the system of the context, or of a new one. Nothing changes unless all of them qualify. */
-export async function addMachines(targets: readonly string[], flags: AddFlags): Promise<void> {
+export async function addMachines(targets: readonly string[], flags: AddFlags & CertificateFlags): Promise<void> {
   const system = new ManagedSystem();
   const works = await planWork(targets, flags, system);
+  const certificates = await certificateStep(system, flags);
 
-  printPlan(works, system);
+  printPlan(works, system, certificates && ['  the system', `    ${certificates.text}`]);
   if (flags.check) return;
 
   await installAll(works);
   await startAll(works, system);
+  await whole(system.flags, '/status');
+  await certificates?.run();
   await testAll(works, system);
   await printResult(system);
 

@@ -16,6 +16,8 @@ function addSshCommands(machine: Command): void {
       'Install Selfman on Debian servers, and let them join the system of the context. Without one, create a system and save its login. The command can be repeated.',
     )
     .argument('<machines...>', '[USER@]HOST[:PORT], as root or as a user with sudo')
+    .option('--no-certificates', 'get no certificates, because a proxy of yours ends TLS')
+    .option('--acme-directory <url>', "the certificate authority, whose terms you accept (default: Let's Encrypt)")
     .action(async (targets, options) => (await import('./add.ts')).addMachines(targets, options));
 
   withInstallOptions(machine.command('replace'))

@@ -38,9 +38,10 @@ export async function checkDeployment(folder: string, flags: CheckFlags): Promis
   }
 }
 
-export function withLossNote(app: DeployedApp, { liveDomains = [] }: AppSetup): DeployedApp {
+export function withLossNote(app: DeployedApp, { liveDomains = [], inheritedNames = [] }: AppSetup): DeployedApp {
   const kept = addressesIn(app.file).map(({ domain }) => domain);
-  const lost = new Set(liveDomains.map(({ domain }) => domain).filter((domain) => !kept.includes(domain)));
+  const served = [...liveDomains.map(({ domain }) => domain), ...inheritedNames];
+  const lost = new Set(served.filter((domain) => !kept.includes(domain)));
   if (lost.size === 0) return app;
 
   return { ...app, notes: [...app.notes, `Warning: ${app.name} would no longer serve ${[...lost].join(', ')}.`] };

@@ -43,6 +43,11 @@ export function isLoopback(host: string): boolean {
   );
 }
 
+/** Whether a public authority could certify a name: it has a dot, is no address, and has no end that is kept for private use. */
+export function isInternetName(domain: string): boolean {
+  return /\.(?!(\d+|localhost|local|internal|lan|home|corp|arpa|test|example|invalid)$)[^.]+$/.test(domain);
+}
+
 /** Returns an IP address as DNS servers write it; undefined if the text is none. */
 export function canonicalAddress(text: string): string | undefined {
   const isIpv4 = /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/.test(text);

@@ -3,6 +3,7 @@ export {
   canonicalAddress,
   formatAddress,
   type HostAndPort,
+  isInternetName,
   isLoopback,
   isReachedByIpv4,
   isWildcard,

@@ -18,6 +18,7 @@ export {
 export type {
   AppReport,
   AppSetup,
+  CertificateOrders,
   CertificateReport,
   Changed,
   Commit,
@@ -34,7 +35,9 @@ export type {
 } from './apps/apps.ts';
 export {
   deafAddressesOf,
+  hasPublicIngress,
   isRollingOut,
+  letsEncrypt,
   previewSecondsMax,
   stateOfApp,
   stoppedText,

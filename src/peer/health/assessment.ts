@@ -12,6 +12,7 @@ const sourceNames: Readonly<Record<keyof StoredSources, string>> = {
   backups: 'backups',
   repository: 'the repository',
   certificates: 'certificates',
+  certificateOrders: 'the orders of certificates',
   tokens: 'tokens',
   dns: 'DNS',
   streams: 'video streams',
@@ -66,12 +67,12 @@ function usedCertificates({ certificates, apps, streams }: Observation): Observa
   const extras = services.flatMap(({ extraAddresses = [] }) => extraAddresses.map(({ domain }) => domain));
   const domains = new Set([...services.flatMap((service) => service.domains), ...extras]);
 
-  // A given one may also serve video, or an application by the first label of its name.
+  // A given one may also serve video, or an inherited name.
   const mayBeServed = (domain: string): boolean =>
     apps === undefined ||
     streams?.length !== 0 ||
     domains.has(domain.replace(/^www\./, '')) ||
-    apps.some(({ name }) => domain.startsWith('*.') || domain.startsWith(`${name}.`));
+    apps.some(({ inheritedNames = [] }) => inheritedNames.some((name) => [name, wildcardOf(name)].includes(domain)));
 
   const isCovering = (domain: string): boolean => [...domains].some((one) => wildcardOf(one) === domain);
 

@@ -4,6 +4,7 @@ import type {
   AppReport,
   AppUpdatesReport,
   BackupReport,
+  CertificateOrders,
   CertificateReport,
   Condition,
   MaintenanceTurn,
@@ -120,6 +121,7 @@ export interface StoredSources {
   readonly backups: BackupReport | null;
   readonly repository: RepositoryReport | null;
   readonly certificates: readonly CertificateReport[];
+  readonly certificateOrders: CertificateOrders;
   readonly tokens: readonly TokenReport[];
   readonly dns: DnsState;
   readonly streams: readonly StreamReport[];
@@ -150,6 +152,7 @@ export const unknownSources: StoredObservation = {
   backups: undefined,
   repository: undefined,
   certificates: undefined,
+  certificateOrders: undefined,
   tokens: undefined,
   dns: undefined,
   streams: undefined,
@@ -166,6 +169,7 @@ export const emptySources: StoredObservation = {
   backups: null,
   repository: null,
   certificates: [],
+  certificateOrders: 'unset',
   tokens: [],
   dns: {},
   streams: [],
@@ -183,10 +187,12 @@ export interface RowContext {
   readonly nowMs: number;
   readonly settings: Pick<Settings, 'loadMax' | 'diskMax' | 'backup'>;
   readonly status: Pick<StatusReport, 'peers' | 'cells' | 'backups'>;
+  readonly certificates?: StoredObservation['certificates'];
+  readonly certificateOrders?: StoredObservation['certificateOrders'];
 }
 
 /** The system as one peer sees it. */
-export interface Observation extends StoredObservation, RowContext {
+export interface Observation extends StoredObservation, Omit<RowContext, keyof StoredObservation> {
   readonly status: StatusReport;
   readonly peers: readonly ObservedPeer[];
 }

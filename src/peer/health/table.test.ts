@@ -29,6 +29,7 @@ const updateDueFor = (days: number) => {
   const update = { changes, state: 'blocked', reason: 'a peer is absent', dueMs: nowMs - days * dayMs };
   return { sources: { updates: [{ app: 'shop', mode: 'act', updates: [update] }] } };
 };
+const publicIngress = { ingresses: [{ peer: 'a', address: '0.0.0.0:80' }] };
 const failedPush = { commit: { hash: '0123456789abcdef' }, state: 'failed', problem: 'no module' };
 const followed = (report: object) => ({
   sources: { sources: [{ app: 'shop', branch: 'main', deployments: [], ...report }] },
@@ -176,6 +177,22 @@ const cases: [string, string, Fault][] = [
   ],
   ['open-port/shop.web', 'at TCP 80', { instance: { portWarning: 'listens at TCP 80' } }],
   ['local-ports/shop', 'can reach the ports of the peer', { service: { localPorts: ['all'] } }],
+  [
+    'plain-http/shop',
+    'no HTTPS for shop.example.com.',
+    {
+      app: publicIngress,
+      service: { domains: ['example.org', 'shop.example.com', 'shop.internal'] },
+      sources: { certificateOrders: 'unset' },
+    },
+  ],
+  ['inherited-name/shop', 'at shop.example.com,', { app: { inheritedNames: ['shop.example.com'] } }],
+  [
+    'plain-password/shop',
+    'without HTTPS',
+    { app: publicIngress, service: { hasBasicAuth: true, allowsPlainHttp: true } },
+  ],
+  ['open-copy/shop', 'no password and reaches the outside', { app: { dataFrom: 'production' } }],
   ['backup', 'is overdue', { sources: { backups: { isOverdue: true } } }],
   ['database-backup/shop.db', 'damaged page', { database: { backupProblem: 'damaged page' } }],
   ['database-backup/shop.db', 'since 2026-12-29 00:00 UTC', { database: { backupAtMs: nowMs - 3 * dayMs } }],

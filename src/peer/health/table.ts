@@ -11,6 +11,7 @@ import { confinementRows } from './rows/confinement.ts';
 import { dataRows } from './rows/data.ts';
 import { diskRows } from './rows/disks.ts';
 import { dnsRows } from './rows/dns.ts';
+import { exposureRows } from './rows/exposure.ts';
 import { machineRows } from './rows/machines.ts';
 import { maintenanceRows } from './rows/maintenance.ts';
 import { peerRows } from './rows/peers.ts';
@@ -31,6 +32,7 @@ export const rowGroups: Readonly<Record<string, readonly Row[]>> = {
   'Databases and folders': [...dataRows, ...volumeRows],
   Applications: appRows,
   Isolation: confinementRows,
+  Exposure: exposureRows,
   Backups: [...backupRows, ...repositoryRows],
   Certificates: certificateRows,
   'Followed branches': sourceRows,

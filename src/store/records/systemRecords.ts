@@ -82,6 +82,8 @@ const rows = {
 
   certificates: { name: 'certificate/', type: 'json', isSaved: true },
   acmeAccount: { name: 'acme/account', type: 'json', isSaved: true },
+  /** Present while the system orders no certificates for new domains, because a proxy ends TLS. */
+  ordersOff: { name: 'acme/off', type: 'json', isSaved: true },
   /** The responses to ACME challenges, by token. */
   challenges: { name: 'hosting/challenge/', type: 'json', isSaved: false },
   failedOrders: { name: 'hosting/failed-orders/', type: 'json', isSaved: false },

@@ -29,9 +29,9 @@ export function withUnchanged(
   });
 }
 
-/** The rule for restarts changes without one. */
+/** These settings change without a restart. */
 function textOf(service: StoredService): string {
-  return JSON.stringify({ ...service, hasNoRestart: undefined });
+  return JSON.stringify({ ...service, hasNoRestart: undefined, allowsPlainHttp: undefined });
 }
 
 /** Requests are counted by release, and a step such as a migration runs again for each. */

@@ -7,7 +7,7 @@ import { leadingDomainIn } from './givenAddresses.ts';
 import { mainServiceOf } from './givenDomains.ts';
 import { routesOf } from './readers/routeFields.ts';
 
-export type RoutedPlan = Pick<AppPlan, 'services' | 'remembered'>;
+export type RoutedPlan = Pick<AppPlan, 'services' | 'remembered' | 'inheritedNames'>;
 
 /** `name`: the service; missing: the one with the shortest path. Returns `plan` itself if that has the domain. */
 export function withAddedDomain(plan: RoutedPlan, domain: string, name?: string): Result<RoutedPlan, string> {
@@ -25,10 +25,13 @@ export function withAddedDomain(plan: RoutedPlan, domain: string, name?: string)
   const site = service.domains.join();
   const isOfSite = (one: StoredService): boolean => one === service || (site !== '' && one.domains.join() === site);
 
-  return withDomainsOf(plan, (one) => (isOfSite(one) ? { ...one, domains: [...one.domains, domain] } : one));
+  const rest = withoutInherited(plan, domain);
+  return withDomainsOf(rest, (one) => (isOfSite(one) ? { ...one, domains: [...one.domains, domain] } : one));
 }
 
 export function withoutDomain(plan: RoutedPlan, domain: string): Result<RoutedPlan, string> {
+  if (plan.inheritedNames?.includes(domain)) return success(withoutInherited(plan, domain));
+
   const named = plan.services.filter((one) => namesOf(one).includes(domain));
   if (named.length === 0) return failure(`it has no domain ${domain}. selfman domains lists them`);
 
@@ -47,6 +50,12 @@ export function withoutDomain(plan: RoutedPlan, domain: string): Result<RoutedPl
     const domains = service.domains.filter((one) => one !== domain);
     return { ...service, domains, extraAddresses: extras?.length ? extras : undefined };
   });
+}
+
+function withoutInherited({ services, remembered, inheritedNames }: RoutedPlan, domain: string): RoutedPlan {
+  const others = inheritedNames?.filter((name) => name !== domain);
+
+  return { services, remembered, inheritedNames: others?.length ? others : undefined };
 }
 
 function namesOf({ domains, extraAddresses = [] }: StoredService): readonly string[] {
@@ -71,7 +80,9 @@ function withDomainsOf(
     const service = plan.services.find((one) => one.name === name);
     return service === undefined ? [] : rememberedOf(service, change(service), earlier);
   });
-  return success({ services, remembered: { ...plan.remembered, domains: domains.length > 0 ? domains : undefined } });
+  const remembered = { ...plan.remembered, domains: domains.length > 0 ? domains : undefined };
+
+  return success({ services, remembered, inheritedNames: plan.inheritedNames });
 }
 
 function rememberedOf(

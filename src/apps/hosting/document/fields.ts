@@ -39,6 +39,7 @@ import {
   valueLengthMax,
 } from './limits.ts';
 import { isWithin } from './paths.ts';
+import { readCopies, readPlainHttp } from './readers/accessFields.ts';
 import { backlogSchema, readBacklog } from './readers/backlogField.ts';
 import { basicAuthSchema, readBasicAuth } from './readers/basicAuthField.ts';
 import { readDockerfile, readImage, readPort, readTemporary } from './readers/containerFields.ts';
@@ -351,6 +352,15 @@ export const serviceFields: Readonly<Record<string, ServiceRow>> = {
     default: 'open to everyone',
     help: 'The users that [may reach it](requests.md#passwords), each with a secret or an htpasswd hash.',
   },
+  plain_http: {
+    kinds: instanceKinds,
+    isInCompose: true,
+    read: readPlainHttp,
+    stored: { allowsPlainHttp: z.literal(true).optional() },
+    example: 'true',
+    default: '`false`',
+    help: 'With `true`, `basic_auth` also works without HTTPS, as in a private network.',
+  },
   stop_grace_period: {
     kinds: codeKinds,
     read: amountInto('stopMs', stopTime),
@@ -446,6 +456,15 @@ export const jobFields: FieldTable<Open<Job>> = {
 
 /** The settings of a whole application that a Compose file has too, under `x-selfman` at its top. */
 export const resourceFields = {
+  copies: {
+    read: readCopies,
+    stored: {
+      copies: z.object({ isPublic: z.literal(true).optional(), isOnline: z.literal(true).optional() }).optional(),
+    },
+    example: '{ online: true }',
+    default: 'private and offline',
+    help: 'For a [copy of the data](team.md#copies) of another application: `public` opens it without a password, and `online` lets it reach the outside.',
+  },
   priority: {
     alsoCalled: ['importance', 'weight'],
     read: readPriority,
@@ -462,7 +481,7 @@ export const resourceFields = {
     default: `\`sleep\` of the policy; ${sleepTime.print(previewSleepAfterMs)} for a preview`,
     help: `The time without clients after which it [sleeps](../operate/resources.md#sleep): ${sleepTime.allowed}.`,
   },
-} satisfies FieldTable<Open<Pick<AppFile, 'priority' | 'sleepAfterMs'>>>;
+} satisfies FieldTable<Open<Pick<AppFile, 'copies' | 'priority' | 'sleepAfterMs'>>>;
 
 /** The settings at the top of `selfman.yaml`. */
 export const appFields: FieldTable<Open<Omit<AppFile, 'services' | 'jobs'>>> = {

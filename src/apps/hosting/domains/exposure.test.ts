@@ -4,7 +4,7 @@ import { newApp } from '../app.ts';
 import { exposureWarnings } from './exposure.ts';
 
 const site = { ...web, domains: ['example.org'], publicPorts: [{ published: 2222 }] };
-const app = { ...newApp('shop'), live: 1, releases: [{ number: 1, services: [site] }] };
+const app = { ...newApp('shop'), live: 1, releases: [{ number: 1, services: [site], hasExplicitAccess: true }] };
 
 test.each([
   [{ name: 'renamed' }, []],
@@ -16,9 +16,11 @@ test.each([
   expect(warnings).toEqual(lost.map((text) => expect.stringContaining(`no longer serves ${text}.`)));
 });
 
-test('a copy of the data of another application needs a password', () => {
-  const copy = { ...newApp('shop-pr13'), dataFrom: 'shop' };
+test('DOMAIN-4: a deployment names the inherited names that it drops', () => {
+  const inheritedNames = ['shop.example.com', 'example.org'];
+  const migrated = { ...app, releases: [{ ...app.releases[0], inheritedNames }] };
+  const old = { ...app, releases: [{ number: 1, services: [site] }] };
 
-  expect(exposureWarnings(copy, { services: [site] }).join()).toContain('everyone reaches it at example.org');
-  expect(exposureWarnings(copy, { services: [{ ...site, basicAuth: [{ name: 'ann' }] }] })).toEqual([]);
+  expect(exposureWarnings(migrated, { services: [site] }).join()).toContain('no longer serves shop.example.com.');
+  expect(exposureWarnings(old, { services: [site] }).join()).toContain('names that only begin with shop.');
 });

@@ -1,8 +1,8 @@
 import { type App, type AppPlan, baseOf, isRollingOut, releaseOf } from '../app.ts';
 import { isPublic, publicPortsOf } from '../service/index.ts';
-import { addressesIn, covers, textOfAddress } from './address.ts';
+import { type Address, addressesIn, covers, rootPath, textOfAddress } from './address.ts';
 
-type Services = Pick<AppPlan, 'services'>;
+type Services = Pick<AppPlan, 'services' | 'inheritedNames'>;
 
 /** DOMAIN-4: returns the addresses and public ports that an application has now, and not with `next`. */
 export function droppedAddresses(app: App, next: Services): readonly string[] {
@@ -16,29 +16,28 @@ export function droppedByDeployment(app: App, next: Services): readonly string[]
 
 function droppedFrom(app: App, releases: readonly number[], next: Services): readonly string[] {
   const serving = releases.flatMap((number) => releaseOf(app, number) ?? []);
-  const keptAddresses = addressesIn(next);
+  const keptAddresses = allAddressesIn(next);
   const keptPorts = portsIn(next);
 
-  const addresses = serving.flatMap(addressesIn).filter((one) => !keptAddresses.some((kept) => covers(kept, one)));
+  const addresses = serving.flatMap(allAddressesIn).filter((one) => !keptAddresses.some((kept) => covers(kept, one)));
   const ports = serving.flatMap(portsIn).filter((port) => !keptPorts.includes(port));
 
   return [...new Set([...addresses.map(textOfAddress), ...ports])];
 }
 
-/** Returns what a deployment closes, and what it opens of the data of another application. */
+/** Returns the addresses of its services, and its inherited names. */
+function allAddressesIn(plan: Services): readonly Address[] {
+  return [...addressesIn(plan), ...(plan.inheritedNames ?? []).map((domain) => ({ domain, path: rootPath }))];
+}
+
+/** Returns what a deployment closes. */
 export function exposureWarnings(app: App, next: Services): readonly string[] {
-  const dropped = droppedByDeployment(app, next);
-  const loss = `Warning: with this release ${app.name} no longer serves ${dropped.join(', ')}.`;
+  const live = releaseOf(app, app.live);
+  const hasUnknownNames = live !== undefined && !live.hasExplicitAccess && live.services.some(isPublic);
+  const unknown = hasUnknownNames ? [`names that only begin with ${app.name}`] : [];
+  const dropped = [...droppedByDeployment(app, next), ...unknown];
 
-  const open = next.services.filter(
-    (one) => app.dataFrom !== undefined && isPublic(one) && one.basicAuth === undefined,
-  );
-  const leaks = open.map(
-    ({ name, domains }) =>
-      `Warning: ${app.name} has the data of ${app.dataFrom}, and ${name} has no password, so everyone reaches it at ${domains.join(', ') || 'the ingress'}. Add basic_auth to its overlay, or run: selfman apps stop ${app.name}`,
-  );
-
-  return dropped.length > 0 ? [loss, ...leaks] : leaks;
+  return dropped.length > 0 ? [`Warning: with this release ${app.name} no longer serves ${dropped.join(', ')}.`] : [];
 }
 
 function portsIn({ services }: Services): readonly string[] {

@@ -69,6 +69,8 @@ export interface StoredService extends RequestLimits {
   readonly extraAddresses?: readonly ExtraAddress[] | undefined;
   /** Clients must log in as one of these. */
   readonly basicAuth?: readonly AuthUser[] | undefined;
+  /** Clients may send their password without TLS. */
+  readonly allowsPlainHttp?: true | undefined;
   /** The ingress does not compress its responses. */
   readonly isUncompressed?: true | undefined;
   readonly instances: Count;

@@ -2,10 +2,11 @@ import type { Socket } from 'node:net';
 import { peersName } from '../../../foundation/security/index.ts';
 import { dataNameOf, type Endpoint, hasRequestLimits, type Route } from '../../hosting/index.ts';
 import type { LocalAddress, TcpTarget } from '../links/index.ts';
+import type { AccessGuard } from './auth/accessGuard.ts';
 import type { Certificates } from './certificates.ts';
 import { headersMsMax } from './limits.ts';
 import type { Bypass } from './port.ts';
-import type { RouteTable } from './routeTable.ts';
+import { hostNameOf, isLocalName, type RouteTable } from './routeTable.ts';
 import { passCommand } from './tls/commandPassage.ts';
 import { readServerName } from './tls/serverName.ts';
 
@@ -17,12 +18,14 @@ export class ContainerRoutes {
   commands: LocalAddress | undefined;
   readonly #table: RouteTable;
   readonly #certificates: Certificates;
+  readonly #access: AccessGuard;
   #withOwnTls: readonly Endpoint[] = [];
   /** The services with their own TLS whose last ready instance did not listen at that port. */
   #closed = new Set<string>();
   #byPublishedPort = new Map<number | undefined, Endpoint>();
 
-  constructor(table: RouteTable, certificates: Certificates) {
+  constructor(table: RouteTable, certificates: Certificates, access: AccessGuard) {
+    this.#access = access;
     this.#table = table;
     this.#certificates = certificates;
   }
@@ -61,10 +64,10 @@ export class ContainerRoutes {
   }
 
   /** Returns the service that ends TLS for a host itself. Many images name such a port, and open it only if they are set up. */
-  tlsServerFor(host: string): Endpoint | undefined {
-    const route = this.#withOwnTls.length === 0 ? undefined : this.#table.find(host, '/');
+  tlsServerFor(host: string, isLocal = false): Endpoint | undefined {
+    const route = this.#withOwnTls.length === 0 ? undefined : this.#table.find(host, '/', () => isLocal);
     const endpoint = this.#withOwnTls.find(({ app, service }) => app === route?.app && service === route.service);
-    if (endpoint === undefined || route?.extra !== undefined) return undefined;
+    if (endpoint === undefined || route?.extra !== undefined || route?.isPrivate) return undefined;
 
     const isClosed = this.#closed.has(dataNameOf(endpoint.app, endpoint.service));
     return isClosed && this.#certificates.contextFor(host) !== undefined ? undefined : endpoint;
@@ -77,10 +80,15 @@ export class ContainerRoutes {
     readServerName(client, headersMsMax, (name = '') => {
       if (name === peersName) return passCommand(client, this.commands);
 
-      const endpoint = this.tlsServerFor(name);
+      const passOrServe = (isLocal: boolean): void => {
+        const endpoint = this.tlsServerFor(name, isLocal);
 
-      if (endpoint === undefined) serve();
-      else this.pass(client, { app: endpoint.app, service: endpoint.service, port: endpoint.tlsPort });
+        if (endpoint === undefined) serve();
+        else this.pass(client, { app: endpoint.app, service: endpoint.service, port: endpoint.tlsPort });
+      };
+
+      if (isLocalName(hostNameOf(name))) void this.#access.isLocalSocket(client).then(passOrServe);
+      else passOrServe(false);
     });
   };
 

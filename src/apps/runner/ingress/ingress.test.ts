@@ -299,7 +299,7 @@ test('an open request is retried elsewhere when its peer loses power', async () 
   const response = ask(place.port, { headers: first });
   await arrival;
   isAlive = false;
-  place.ingress.follow([{ ...route, release: 2 }]);
+  place.follow([{ ...route, release: 2 }]);
   expect(await response).toMatchObject({ status: 200 });
 });
 
@@ -308,7 +308,7 @@ test('an ingress without routes holds a request and then responds with 503, and 
   expect(await ask(place.port)).toMatchObject({ status: 503, headers: { 'retry-after': '2' } });
   expect(await say(place.port, 'GET / HTTP/1.1', ...upgrade)).toMatch(/^HTTP\/1\.1 503 /);
   const early = ask(place.port);
-  setTimeout(() => place.ingress.follow([route]), 200);
+  setTimeout(() => place.follow([route]), 200);
   expect(await early).toMatchObject({ text: 'hello' });
   const unknown = { status: 404, text: 'There is no application for other.test.\n' };
   expect(await ask(place.port, { headers: { host: 'other.test' } })).toMatchObject(unknown);

@@ -12,6 +12,7 @@ import {
   refuseUpgrade,
   releaseHeader,
 } from '../links/index.ts';
+import { AccessGuard } from './auth/accessGuard.ts';
 import { type Denial, PasswordGuard } from './auth/passwordGuard.ts';
 import type { Backend, Outcome } from './backend.ts';
 import { cookieFor } from './canaryRouting.ts';
@@ -32,7 +33,8 @@ import type { RequestLog } from './requestLog.ts';
 import { type Ending, RequestOutcomes } from './requestOutcomes.ts';
 import { traceOf, withRequestId } from './requestTrace.ts';
 import { abortResponse, isOver } from './response.ts';
-import { type AddressRoute, hostNameOf, hostOf, RouteTable } from './routeTable.ts';
+import { type AddressRoute, hostNameOf, hostOf, isLocalName, RouteTable } from './routeTable.ts';
+import { ServedNames } from './servedNames.ts';
 import { Affinity, SessionTable } from './sessionAffinity.ts';
 import { type Choice, choose, chooseHere, isRemote, type Target } from './targetChoice.ts';
 import { TrustedProxies } from './trustedProxies.ts';
@@ -67,11 +69,13 @@ export class Ingress {
   readonly #compressor = new Compressor();
   #hasRoutes = false;
   readonly certificates = new Certificates();
-  readonly containers = new ContainerRoutes(this.#table, this.certificates);
+  readonly containers: ContainerRoutes;
   readonly outcomes = new RequestOutcomes();
   readonly releases = new ReleaseWatch();
   readonly listeners = new Listeners();
   readonly webhooks = new Webhooks();
+  readonly servedNames = new ServedNames();
+  readonly access: AccessGuard;
   readonly overload: OverloadGuard;
   readonly video: VideoProxy;
   /** Gets each exception for which a request was aborted. */
@@ -90,6 +94,8 @@ export class Ingress {
     this.#links = links;
     this.#log = log;
     this.#proxies = proxies;
+    this.access = new AccessGuard(proxies);
+    this.containers = new ContainerRoutes(this.#table, this.certificates, this.access);
     this.overload = new OverloadGuard(proxies, this.outcomes);
     this.video = new VideoProxy(links.dialer, proxies, (error) => this.onFault(error));
   }
@@ -103,6 +109,7 @@ export class Ingress {
     this.outcomes.follow(routes);
     this.releases.follow(routes);
     this.overload.follow(routes);
+    this.servedNames.follow(routes);
   }
 
   /**
@@ -110,7 +117,7 @@ export class Ingress {
    * name with a certificate are redirected to the TLS port.
    */
   open(isRedirected: boolean, timeouts?: Timeouts): Server {
-    const ofApps = this.#handlers((request) => this.#table.find(hostOf(request), request.url ?? '/'), 'client');
+    const ofApps = this.#handlers((request) => this.#routeFor(request), 'client');
     const handlers = this.video.forViewers(ofApps);
     const onRequest: Handlers['request'] = (request, response) => {
       const challenge = this.certificates.challengeResponse(request.url);
@@ -182,6 +189,22 @@ export class Ingress {
     return openPlainPort(extend(this.video.forPeers({ ...handlers, request: onRequest })));
   }
 
+  #routeFor(request: IncomingMessage): AddressRoute | undefined {
+    const host = hostOf(request);
+    const route = this.#table.find(host, request.url ?? '/', () => this.access.isLocal(request));
+    if (route?.hasUnknownNames) this.servedNames.note(route.app, host, this.#proxies.originOf(request).address);
+
+    return route;
+  }
+
+  /** Takes a promise only if a check does. */
+  #denialOf(proxied: ProxiedRequest): Denial | undefined | Promise<Denial | undefined> {
+    const byOrigin = this.access.denialOf(proxied);
+    if (byOrigin instanceof Promise) return byOrigin.then((denial) => denial ?? this.#passwords.denialOf(proxied));
+
+    return byOrigin ?? this.#passwords.denialOf(proxied);
+  }
+
   async #untilRoutes(response: ServerResponse): Promise<void> {
     const endMs = performance.now() + readyMsMax;
 
@@ -212,7 +235,7 @@ export class Ingress {
 
   /** A proxy with a plain port redirects by itself, and answers its own challenges there. */
   #mustUseTls(name: string): boolean {
-    const own = this.containers.tlsServerFor(name);
+    const own = this.containers.tlsServerFor(name, true);
 
     return own === undefined ? this.certificates.contextFor(name) !== undefined : own.httpPort === own.tlsPort;
   }
@@ -282,7 +305,7 @@ export class Ingress {
   async #pass(proxied: ProxiedRequest, response: ServerResponse): Promise<void> {
     const { request, route, isRelayed, affinity } = proxied;
 
-    const checked = this.#passwords.denialOf(proxied);
+    const checked = this.#denialOf(proxied);
     const denial = checked instanceof Promise ? await checked : checked;
     if (denial !== undefined) return respond(response, denial.status, denial.headers, denial.text);
     if (proxied.isLeft()) return;
@@ -328,7 +351,7 @@ export class Ingress {
   }
 
   async #upgrade(proxied: ProxiedRequest, client: Duplex, head: Buffer): Promise<void> {
-    const denial = await this.#passwords.denialOf(proxied);
+    const denial = await this.#denialOf(proxied);
     if (denial !== undefined) return denyUpgrade(client, denial);
     if (isFromOutside(proxied) && !proxied.isLeft()) this.#clients.add(proxied.route.app, client);
 
@@ -462,6 +485,7 @@ function denyUpgrade(client: Duplex, { status, headers }: Denial): void {
 /** `isUnknown`: there is no such application. Otherwise this ingress does not know its routes yet. */
 function refuse(request: IncomingMessage, response: ServerResponse, isUnknown: boolean): void {
   const host = hostOf(request) || 'a request without a host';
-  if (isUnknown) response.writeHead(404, plainText).end(`There is no application for ${host}.\n`);
+  const hint = isLocalName(hostNameOf(host)) ? ' Such a name works only on the server, and through no proxy.' : '';
+  if (isUnknown) response.writeHead(404, plainText).end(`There is no application for ${host}.${hint}\n`);
   else response.writeHead(503, { ...plainText, ...retrySoon }).end('This peer is starting.\n');
 }

@@ -24,17 +24,21 @@ export class RouteTable {
   }
 
   /**
-   * `host` is taken from the request. It is a domain of a service, or its first label is the name of the application.
+   * NAME-1: `host` is a domain of a service, an inherited name, or `APP.localhost`. `isLocal` tells whether the client
+   * may use a name below `localhost`.
    */
-  find(host: string, path: string): AddressRoute | undefined {
+  find(host: string, path: string, isLocal = (): boolean => true): AddressRoute | undefined {
     const name = hostNameOf(host);
     const recipients = this.#recipientsByDomain.get(name);
     const app = recipients === undefined ? firstLabelOf(name) : recipients.find((one) => isBelow(path, one.path))?.app;
-    if (app === undefined) return undefined;
+    const routes = this.#routesByApp.get(app ?? '') ?? [];
+
+    const isOwnName = recipients !== undefined || name === `${app}.localhost`;
+    const isAllowed = isOwnName && (!isLocalName(name) || isLocal());
+    if (!isAllowed && !routes.some((route) => isInherited(name, route))) return undefined;
 
     const isMeant = ({ domains, extra }: AddressRoute): boolean =>
       (recipients === undefined && extra === undefined) || domains.length === 0 || domains.includes(name);
-    const routes = this.#routesByApp.get(app) ?? [];
     const first = routes.find((route) => route.path !== '' && isMeant(route) && isBelow(path, route.path));
     if (first === undefined || first.domains.includes(name)) return first;
 
@@ -83,7 +87,15 @@ export function hostNameOf(host: string): string {
   return (name.endsWith('.') ? name.slice(0, -1) : name).toLowerCase();
 }
 
-function firstLabelOf(name: string): string {
+export function isLocalName(name: string): boolean {
+  return name.endsWith('.localhost') || name === 'localhost';
+}
+
+export function isInherited(name: string, { inheritedNames, hasUnknownNames }: Route): boolean {
+  return hasUnknownNames ?? inheritedNames?.includes(name) ?? false;
+}
+
+export function firstLabelOf(name: string): string {
   const dotAt = name.indexOf('.');
   return dotAt < 0 ? name : name.slice(0, dotAt);
 }

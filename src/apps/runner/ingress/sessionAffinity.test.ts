@@ -40,7 +40,7 @@ async function peers(ids: readonly (readonly string[])[], settings: Partial<Rout
     return { peer: relay, relay, instances, releases: [...new Set(instances.map(({ release }) => release))] };
   });
   for (const place of places)
-    place.ingress.follow([{ ...route, ...settings, others: all.filter(({ relay }) => relay !== place.relay) }]);
+    place.follow([{ ...route, ...settings, others: all.filter(({ relay }) => relay !== place.relay) }]);
   return places;
 }
 

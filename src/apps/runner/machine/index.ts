@@ -2,6 +2,7 @@
 
 export { clientPackageName } from './clientPackage.ts';
 export { confinementObstacle } from './confinementCheck.ts';
+export { isOfApplication } from './connectionOwner.ts';
 export { measureBytes, spaceOf } from './diskUsage.ts';
 export { ErrorTail } from './errorTail.ts';
 export type { PublicSocket } from './firewall/localRules.ts';

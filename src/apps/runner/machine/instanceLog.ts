@@ -1,4 +1,5 @@
 import { appendFileSync, closeSync, constants, existsSync, mkdirSync, openSync, renameSync, statSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { privateDirectoryMode, privateFileMode } from './isolation/permissions.ts';
 import { logBytesMax, logFilesMax } from './limits.ts';
@@ -37,6 +38,14 @@ export class InstanceLog {
       this.#append(chunk);
       this.#bytes += chunk.length;
     });
+  }
+
+  /** Returns the lines of all its files. */
+  async *lines(): AsyncIterable<string> {
+    for (let i = 0; i < logFilesMax; i++) {
+      const text = await readFile(i === 0 ? this.#file : `${this.#file}.${i}`, 'latin1').catch(() => '');
+      yield* text.split('\n');
+    }
   }
 
   #append(data: string | Buffer): void {

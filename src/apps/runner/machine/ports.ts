@@ -105,7 +105,7 @@ async function tablesInNetworkOf(pid: number, protocol: Protocol): Promise<reado
 }
 
 /** 127.0.0.0/8 and ::1, as a little-endian kernel prints them. */
-const loopbackPattern = /^(0{16}FFFF0000)?.{6}7F$|^0{24}01000000$/;
+export const loopbackPattern = /^(0{16}FFFF0000)?.{6}7F$|^0{24}01000000$/;
 /** The own port and the partner of a connection. A socket for IPv6 has the address of IPv4 at the end. */
 const establishedPattern = /^ *\d+: \w+:(\w+) \w*(\w{8}):\w+ 01 /gm;
 /** For UDP: that of a socket without a fixed partner. */

@@ -1,3 +1,4 @@
+import { isLoopback, splitAddress } from '../../../foundation/base/index.ts';
 import { type Condition, findingOf } from '../health.ts';
 import type { Finding } from '../overview.ts';
 import type { StreamReport } from '../streams.ts';
@@ -76,6 +77,10 @@ export interface AppReport {
   readonly areJobsHeld?: true | undefined;
   /** It is the copy in a rehearsal of `dataFrom`, and goes with that. */
   readonly isRehearsal?: true | undefined;
+  /** It is a copy whose programs reach only each other. */
+  readonly isOffline?: true | undefined;
+  /** The names that it has kept from version 0.7.0, until its next deployment. */
+  readonly inheritedNames?: readonly string[] | undefined;
   readonly services: readonly {
     readonly name: string;
     readonly kind: 'program' | 'files' | 'store';
@@ -110,6 +115,12 @@ export interface AppReport {
     readonly isDefaultForRuns?: boolean;
     /** Its visitors need a password. */
     readonly hasBasicAuth?: true;
+    /** It takes that password without TLS. */
+    readonly allowsPlainHttp?: true;
+    /** It belongs to a copy, and only `APP.localhost` leads to it. */
+    readonly isPrivate?: true;
+    /** Its container ends TLS itself. */
+    readonly hasOwnTls?: true;
     /** An operator has paused it. */
     readonly isPaused?: true;
     /** Its container has completed. */
@@ -262,6 +273,8 @@ export interface AppSetup {
   readonly hasDefaultRoute?: boolean;
   /** The domains of its live release. Missing from older peers. */
   readonly liveDomains?: readonly GivenDomain[] | undefined;
+  /** The names that the next deployment drops, unless it names them. */
+  readonly inheritedNames?: readonly string[] | undefined;
   /** This peer takes secrets with a deployment. */
   readonly takesSecrets?: true;
   /** The kind of its live or last release; `none` without one. Missing from older peers. */
@@ -301,6 +314,8 @@ export interface DomainReport {
   readonly owner: string;
   /** The application that gets its requests; missing: none. After a transfer it is the former owner for a while. */
   readonly servedBy?: string;
+  /** No file or option names it, so the next deployment drops it. */
+  readonly isInherited?: true;
   /** In the response to a transfer: the application that got its requests before. */
   readonly takenFrom?: string;
 }
@@ -438,4 +453,14 @@ export function deafAddressesOf({
         : [],
     );
   });
+}
+
+/** Whether a system orders certificates for new domains. `unset`: no operator has chosen. */
+export type CertificateOrders = 'on' | 'off' | 'unset';
+
+/** The directory of the default certificate authority. */
+export const letsEncrypt = 'https://acme-v02.api.letsencrypt.org/directory';
+
+export function hasPublicIngress({ ingresses }: AppReport): boolean {
+  return ingresses.some(({ address }) => address !== '' && !isLoopback(splitAddress(address).host));
 }

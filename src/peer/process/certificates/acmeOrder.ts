@@ -68,7 +68,7 @@ export async function orderCertificate(
     const [key, csr] = await crypto.createCsr({ commonName: domain, altNames: [domain] });
     const order = client.auto({
       csr,
-      email: account.email,
+      ...(account.email !== '' && { email: account.email }),
       termsOfServiceAgreed: true,
       challengePriority: [domain.startsWith('*.') ? 'dns-01' : 'http-01'],
       // The name may lead to the peers only from outside.

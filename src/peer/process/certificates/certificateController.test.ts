@@ -5,10 +5,11 @@ import { web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import { openedRecords } from '../../../../test/fixtures/store/openedRecords.ts';
 import { newApp, withRelease } from '../../../apps/hosting/index.ts';
 import { listen } from '../../../apps/runner/links/listening.ts';
+import { letsEncrypt } from '../../../management/httpApi/index.ts';
 import { SecretSeal } from '../core/secretSeal.ts';
 import { CertificateController } from './certificateController.ts';
 import { CertificateRecords } from './certificateRecords.ts';
-import { type FailedOrders, isOrderDue, withFailure } from './renewal.ts';
+import { type FailedOrders, isOrderDue, mayBeginOrders, withFailure } from './renewal.ts';
 
 const hourMs = 3_600_000;
 
@@ -71,6 +72,15 @@ test('an order that hangs holds up no other, and a rate limit is listed and kept
   expect([requests, await records.list(false)]).toEqual([3, []]);
 });
 
+test("a new domain gets no order while that is off, and none at Let's Encrypt if its name is private", () => {
+  const domains = ['shop.example.org', 'shop.internal', 'shop.localhost', 'shop', '203.0.113.7'];
+  const orderedAt = (directory, orders) => domains.filter((domain) => mayBeginOrders(domain, directory, orders));
+
+  expect(orderedAt(letsEncrypt, 'on')).toEqual(['shop.example.org']);
+  expect(orderedAt('https://ca.internal', 'on')).toEqual(domains);
+  expect(orderedAt('https://ca.internal', 'off')).toEqual([]);
+});
+
 test.each([
   ['25 days left', 25, []],
   ['8 days left', 8, ['pr-1.example.org']],
@@ -89,6 +99,7 @@ test.each([
       lifetimes: async () => new Map(daysLeft && [[wildcard, { validFromMs, receivedMs: validFromMs, expiresMs }]]),
       failedOrders: async () => new Map([[wildcard, { count: 1, problem: 'refused', retryAtMs: Date.now() + hourMs }]]),
       setFailedOrders: vi.fn(),
+      orders: async () => 'on',
     };
     const services = [{ ...web, domains: ['pr-1.example.org', 'other.test'] }];
     const content = { services, jobs: [], prepare: '', files: '', bytes: 0, secrets: {} };

@@ -7,7 +7,7 @@ import { acmeOrdersMax, certificateRefreshMs, certificateRetryMs, challengeSprea
 import type { ManagedNames } from '../dns/index.ts';
 import { type OrderFailure, orderCertificate } from './acmeOrder.ts';
 import type { AcmeAccount, CertificateRecords } from './certificateRecords.ts';
-import { type FailedOrders, isNearExpiry, isOrderDue, type Lifetime, withFailure } from './renewal.ts';
+import { type FailedOrders, isNearExpiry, isOrderDue, type Lifetime, mayBeginOrders, withFailure } from './renewal.ts';
 
 /** The interface by which the controller reaches its peer. */
 export interface CertificateHost {
@@ -70,19 +70,23 @@ export class CertificateController {
 
     // An order that ends during the reads may be missing from them.
     const busy = new Set(this.#ordering);
-    const [apps, lifetimes, failed] = await Promise.all([
+    const [apps, lifetimes, failed, orders] = await Promise.all([
       this.#host.apps(),
       records.lifetimes(),
       records.failedOrders(),
+      records.orders(),
     ]);
-    if (apps === undefined || lifetimes === undefined || failed === undefined) return;
+    if (apps === undefined || lifetimes === undefined || failed === undefined || orders === undefined) return;
 
     const wildcards = this.#host.dns?.()?.wildcards ?? [];
     const usable = wildcards.filter((wildcard) => !failed.has(wildcard) || isLasting(lifetimes.get(wildcard)));
 
     // A certificate for the exact name takes precedence, so one that exists is renewed.
     const needsOwn = (domain: string): boolean => lifetimes.has(domain) || !usable.includes(wildcardOf(domain));
-    const domains = new Set([...wildcards, ...[...domainsOf(apps)].filter(needsOwn)]);
+    const mayOrder = (domain: string): boolean =>
+      lifetimes.has(domain) || mayBeginOrders(domain, account.directory, orders);
+    const domains = new Set([...wildcards, ...[...domainsOf(apps)].filter(needsOwn)].filter(mayOrder));
+
     for (const domain of failed.keys()) if (!domains.has(domain)) await records.setFailedOrders(domain, undefined);
     for (const [domain, held] of lifetimes)
       if (held !== 'given' && held.expiresMs < Date.now() && !domains.has(domain)) await records.remove(domain);

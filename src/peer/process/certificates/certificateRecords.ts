@@ -2,7 +2,7 @@ import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { createSecureContext } from 'node:tls';
 import type { HostCertificate } from '../../../apps/runner/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
-import type { CertificateReport } from '../../../management/httpApi/index.ts';
+import type { CertificateOrders, CertificateReport } from '../../../management/httpApi/index.ts';
 import { type RecordMirror, systemRecords } from '../../../store/records/index.ts';
 import { challengeKeptMs } from '../core/limits.ts';
 import { type RecordStore, readMirror, unreachable } from '../core/recordStore.ts';
@@ -25,12 +25,13 @@ interface CertificateRecord {
 /** An account with a certificate authority that speaks ACME (RFC 8555). */
 export interface AcmeAccount {
   readonly directory: string;
+  /** Empty: the authority has no contact. */
   readonly email: string;
   /** Sealed. */
   readonly key: string;
 }
 
-const { acmeAccount, certificates, challenges, failedOrders } = systemRecords;
+const { acmeAccount, certificates, challenges, failedOrders, ordersOff } = systemRecords;
 
 /** The certificates of the host names of applications. */
 export class CertificateRecords {
@@ -130,9 +131,24 @@ export class CertificateRecords {
   /** Domains whose orders have failed are tried again at once. */
   async setAccount({ key, ...account }: AcmeAccount): Promise<Result<undefined, string>> {
     const record = { ...account, key: this.#seal.seal(key) };
-    const stored = await this.#records.put(acmeAccount, record);
+    const stored = await this.#records.transact(async (tx) => {
+      tx.put(acmeAccount, record);
+      tx.delete(ordersOff);
+    });
     for (const domain of (await this.failedOrders())?.keys() ?? []) await this.setFailedOrders(domain, undefined);
     return stored.ok ? success(undefined) : stored;
+  }
+
+  async orders(): Promise<CertificateOrders | undefined> {
+    const [account, off] = await Promise.all([this.#records.get(acmeAccount), this.#records.get(ordersOff)]);
+    if (!account.ok || !off.ok) return undefined;
+
+    return off.value ? 'off' : account.value ? 'on' : 'unset';
+  }
+
+  /** The certificates that exist are still renewed, because browsers remember the redirect to them. */
+  async turnOrdersOff(): Promise<Result<unknown, string>> {
+    return this.#records.put(ordersOff, true);
   }
 
   /** Returns the responses to the pending ACME challenges, by token. */
@@ -168,5 +184,6 @@ declare module '../../../store/records/index.ts' {
     certificates: CertificateRecord;
     acmeAccount: AcmeAccount;
     failedOrders: FailedOrders;
+    ordersOff: true;
   }
 }

@@ -1,4 +1,5 @@
-import { leftUntil } from '../../../foundation/base/index.ts';
+import { isInternetName, leftUntil } from '../../../foundation/base/index.ts';
+import { type CertificateOrders, letsEncrypt } from '../../../management/httpApi/index.ts';
 import { acmeRetryFirstMs, acmeRetryMsMax, backdatedMsMax, problemLengthMax } from '../core/limits.ts';
 import type { OrderFailure } from './acmeOrder.ts';
 
@@ -15,6 +16,11 @@ export interface Lifetime {
   readonly validFromMs: number;
   readonly receivedMs: number;
   readonly expiresMs: number;
+}
+
+/** Whether a domain without a certificate gets one. Only a private authority certifies a private name. */
+export function mayBeginOrders(domain: string, directory: string, orders: CertificateOrders): boolean {
+  return orders === 'on' && (directory !== letsEncrypt || isInternetName(domain));
 }
 
 /** Whether to order a certificate now. `held`: the present one of the domain. */

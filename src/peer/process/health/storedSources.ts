@@ -62,6 +62,7 @@ export class StoredSources {
       return { ...unknownSources, backups: lastBackups };
 
     const readingUpdates = valueIn(peer.longOperations.updates.list());
+    const readingOrders = withTimeLimit(peer.apps.certificates.orders(), storedSourceMsMax);
     const readingSources = valueIn(peer.sources.list());
     const [all, backups, repository, certificates, tokens, dns, streams, components, quarantines, workflows] =
       await Promise.all([
@@ -83,11 +84,14 @@ export class StoredSources {
     // The failures of a rehearsal are its result, and no problem of the system.
     const apps = all?.filter(({ isRehearsal }) => !isRehearsal);
     const updates = await readingUpdates;
+    // A new condition during an upgrade would count as a fault of the new version.
+    const certificateOrders = featureLevel < levelFor.safeDefaults ? 'off' : await readingOrders;
     return {
       apps,
       backups,
       repository,
       certificates,
+      certificateOrders,
       tokens,
       dns,
       streams,

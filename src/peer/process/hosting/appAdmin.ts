@@ -117,6 +117,7 @@ interface ReleaseRequest {
 /** UPDATE-5: the problem of a deployment that has chosen its images before an update. */
 export const updatedMeanwhile = 'an update has changed its images meanwhile';
 
+const ofThisVersion = { hasStrictChecks: true, hasExplicitAccess: true } as const;
 const { subtle } = webcrypto;
 const idBytes = 4;
 const exclusiveKinds: readonly OperationReport['kind'][] = [
@@ -171,7 +172,7 @@ export class AppAdmin {
       if (lost.length > 0)
         throw new Error(`${name} got ${lost.join(', ')} during this deployment, which would drop that. Deploy again`);
 
-      return { ...plan, files, bytes: packed.length, secrets: { ...app.secrets, ...sealed }, hasStrictChecks: true };
+      return { ...plan, files, bytes: packed.length, secrets: { ...app.secrets, ...sealed }, ...ofThisVersion };
     };
 
     if (!saved.ok) {
@@ -208,7 +209,7 @@ export class AppAdmin {
     if (!(await this.#store.saveFiles(files.value, packed)).ok) return failure(unreachable);
 
     const all = this.#sealed(app.secrets, { ...secrets, ...values });
-    return success({ ...plan, files: files.value, bytes: packed.length, secrets: all, hasStrictChecks: true });
+    return success({ ...plan, files: files.value, bytes: packed.length, secrets: all, ...ofThisVersion });
   }
 
   #sealed(known: App['secrets'], values: SecretChanges): App['secrets'] {

@@ -11,6 +11,7 @@ import {
   type Host,
   holdersOfImage,
   isHeldBack,
+  isOfflineIn,
   isSettling,
   isStepIn,
   isUnprepared,
@@ -32,6 +33,7 @@ import {
   recipientsOf,
   regressionOf,
   releaseOf,
+  routeAccessOf,
   type ServiceFigures,
   servedBy,
   shortagesIn,
@@ -90,6 +92,8 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
       ...regressionIn(app, hosts),
       releases: releases.map(releaseReport),
       ...previewReport(app),
+      isOffline: release && isOfflineIn(app, release),
+      inheritedNames: release?.inheritedNames,
       services: (release?.services ?? []).map((service) => {
         const own = data.find(
           (one) => one.app === name && one.service === keeperOf(service) && one.kind === dataKindOf(service),
@@ -99,6 +103,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
           ...serviceReport(app, service, figures),
           ...containerReport(release!, service, hosts),
           ...localPortsReport(release!, service),
+          ...accessReport(app, release!, service),
           ...memoryReport(name, service, hosts),
           ...roomReport({ app, placed }, service),
           ...((service.keep !== undefined || isStepIn(release!, service)) && { hasOneInstance: true }),
@@ -201,6 +206,16 @@ function containerReport(
     ...(source?.kind === 'archive' && { imageName: source.path }),
     ...(container && modelOf(plan) === service && { isDefaultForRuns: true }),
     ...(ports.length > 0 && { publicPorts: ports }),
+  };
+}
+
+function accessReport(app: App, release: App['releases'][number], service: Service) {
+  const { allowsPlainHttp, isPrivate } = routeAccessOf(app, release, service.name);
+
+  return {
+    ...(allowsPlainHttp && { allowsPlainHttp }),
+    ...(isPrivate && { isPrivate }),
+    ...(service.container?.tlsPort !== undefined && ({ hasOwnTls: true } as const)),
   };
 }
 

@@ -40,6 +40,7 @@ export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSe
     baseDomain,
     hasDefaultRoute,
     liveDomains,
+    inheritedNames: releaseOf(app, live)?.inheritedNames,
     takesSecrets: true,
     localVariables,
     variables: variableReportsOf(app, seal),

@@ -34,17 +34,21 @@ export class DomainAdmin {
 
     const recipients = recipientsOf(apps);
     const reports = ownersOf(apps).map((owner) => reportOf(owner, recipients));
-    return success(reports.sort((a, b) => a.address.localeCompare(b.address)));
+    const inherited = apps
+      .flatMap(inheritedReportsOf)
+      .filter((one) => reports.every(({ address }) => address !== one.address));
+
+    return success([...reports, ...inherited].sort((a, b) => a.address.localeCompare(b.address)));
   }
 
-  /** An application gets the requests for each name that begins with its own. Says why these addresses would take one away. */
+  /** Says why these addresses would take an inherited name from another application. */
   async takenByName(name: string, addresses: readonly Address[]): Promise<string | undefined> {
     const apps = await this.#store.apps();
     if (apps === undefined) return unreachable;
 
     const owners = ownersOf(apps);
     for (const address of addresses.filter((one) => ownerAt(owners, one) === undefined)) {
-      const other = apps.find((app) => app.name !== name && address.domain.startsWith(`${app.name}.`));
+      const other = apps.find((app) => app.name !== name && mayAnswer(app, address.domain));
       if (other !== undefined)
         return `${address.domain} leads to another application by its name. Deploy it once as a user`;
     }
@@ -89,6 +93,19 @@ export class DomainAdmin {
     const report = reportOf({ ...address, app: receiver }, recipientsOf([...others, done.value!]));
     return success({ ...report, ...(takenFrom !== undefined && takenFrom !== receiver && { takenFrom }) });
   }
+}
+
+function mayAnswer(app: App, domain: string): boolean {
+  const live = releaseOf(app, app.live);
+  if (live === undefined) return false;
+
+  return live.hasExplicitAccess ? (live.inheritedNames?.includes(domain) ?? false) : domain.startsWith(`${app.name}.`);
+}
+
+function inheritedReportsOf(app: App): readonly DomainReport[] {
+  const names = releaseOf(app, app.live)?.inheritedNames ?? [];
+
+  return names.map((address) => ({ address, owner: app.name, servedBy: app.name, isInherited: true }));
 }
 
 function reportOf(owner: Owner, recipients: readonly Owner[]): DomainReport {

@@ -13,6 +13,7 @@ import {
   type JobStatus,
   newApp,
   noPlacements,
+  offlineProblem,
   type PlacedApp,
   type ReleaseContent,
   type RunnerReport,
@@ -274,6 +275,9 @@ export class HostedApps {
     const unused = await this.admin.check(name, plan, Object.keys(secrets?.values ?? {}));
     if (!unused.ok) return unused;
 
+    const online = await this.#offlineProblemOf(name, plan, preview.dataFrom);
+    if (online !== undefined) return failure(online);
+
     // The secrets of a deployment whose client leaves while it waits must not reach the next release.
     const free = secrets && (await this.#whenFree(() => this.admin.checkFree(name, turn.id), client, turn));
     if (free?.ok === false) return free;
@@ -300,6 +304,13 @@ export class HostedApps {
 
       await printLine(client, `${name} was updated meanwhile. Choosing its images again.`);
     }
+  }
+
+  async #offlineProblemOf(name: string, plan: AppPlan, dataFrom: string | undefined): Promise<string | undefined> {
+    const [apps, hosts = []] = await Promise.all([this.#store.apps(), this.#store.hosts()]);
+    const source = dataFrom ?? apps?.find((app) => app.name === name)?.dataFrom;
+
+    return source === undefined ? undefined : offlineProblem(plan, hosts);
   }
 
   /** Returns the release that a deployment would make of a live application. It changes only generated secrets. */

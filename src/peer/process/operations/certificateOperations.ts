@@ -1,6 +1,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import type { Context } from 'hono';
-import type { Result } from '../../../foundation/base/index.ts';
+import { levelFor, type Result } from '../../../foundation/base/index.ts';
+import { reachesLevel } from '../core/featureLevel.ts';
 import { certificateBytesMax } from '../core/limits.ts';
 import { unreachable } from '../core/recordStore.ts';
 import { flag, mayUseApp, type Operation, operation, reply, tokenOf } from '../http/index.ts';
@@ -28,14 +29,37 @@ export const certificateOperations: readonly Operation[] = [
     ...change,
     route: 'PUT /certificates',
     action: 'let the system order certificates',
-    summary: 'Lets the system order them from an ACME authority. The body is JSON with `email` and `directory`',
+    summary:
+      'Lets the system order them from an ACME authority. The body is JSON with `directory`, and optionally `email`',
     async run({ apps }, _, context) {
       const { email = '', directory = '' } = await textFieldsIn(context);
-      if (!email.includes('@') || !URL.canParse(directory))
-        return reply('Nothing has changed: an email address and the URL of a directory are needed.', 400);
+      if (email !== '' && !email.includes('@')) return reply('Nothing has changed: the email address is invalid.', 400);
+      if (!URL.canParse(directory)) return reply('Nothing has changed: the URL of a directory is needed.', 400);
+
       const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
       const key = privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
       return replyTo(await apps.certificates.setAccount({ email, directory, key }));
+    },
+  }),
+  operation({
+    route: 'GET /certificate-orders',
+    role: 'read',
+    summary: 'JSON: whether the system orders certificates for new domains: `on`, `off` or `unset`',
+    async run({ apps }) {
+      const orders = await apps.certificates.orders();
+      return orders === undefined ? reply(`Cannot read that: ${unreachable}.`, 503) : Response.json(orders);
+    },
+  }),
+  operation({
+    ...change,
+    route: 'DELETE /certificate-orders',
+    action: 'end the orders of certificates for new domains',
+    summary: 'Orders none for new domains, and raises no condition about them. Those that exist are still renewed',
+    async run({ apps, root }) {
+      if (!(await reachesLevel(root, levelFor.safeDefaults)))
+        return reply('Nothing has changed: this needs the current version on all peers. Upgrade them first.', 409);
+
+      return replyTo(await apps.certificates.turnOrdersOff());
     },
   }),
   operation({

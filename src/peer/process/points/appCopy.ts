@@ -51,8 +51,9 @@ function privateContentOf({ number: _number, atMs: _at, wasLive: _was, remembere
     extraAddresses: undefined,
     container: service.container && withoutPublishedPorts(service.container),
   }));
+  const access = { inheritedNames: undefined, hasExplicitAccess: true } as const;
 
-  return { ...release, services, changedSecrets: undefined };
+  return { ...release, services, changedSecrets: undefined, ...access };
 }
 
 function withoutPublishedPorts(container: Container): Container {

@@ -53,6 +53,9 @@ export class Previews {
     if (isRequested && !(await reachesLevel(this.#root, levelFor.previews)))
       return failure('--expires and --data-from need the current version on all peers. Upgrade them first');
 
+    if (request.dataFrom !== undefined && !(await reachesLevel(this.#root, levelFor.safeDefaults)))
+      return failure('only the current version keeps a copy private. Upgrade all peers first');
+
     const stores = isRequested ? await storesWithKeys(this.#root, name) : success([]);
     if (!stores.ok) return stores;
 

@@ -77,7 +77,7 @@ export function pullRequestOf(preview: string, sources: readonly SourceReport[])
 
 /** Returns what sets a preview or a copy apart, by name. */
 export function previewFacts(
-  { name, expiresMs, dataFrom, areJobsHeld, services }: AppReport,
+  { name, expiresMs, dataFrom, areJobsHeld, isOffline, services }: AppReport,
   sources: readonly SourceReport[],
 ): readonly (readonly [string, ComponentChildren])[] {
   const guarded = services.filter(({ hasBasicAuth }) => hasBasicAuth).map((service) => service.name);
@@ -87,6 +87,11 @@ export function previewFacts(
     ['Expires', expiresMs !== undefined && `${moment(expiresMs)}, with its data`],
     ['Data from', dataFrom !== undefined && link(appLink(dataFrom), dataFrom)],
     ['Password', guarded.length > 0 && `visitors of ${guarded.join(', ')} need one`],
+    [
+      'Access',
+      services.some(({ isPrivate }) => isPrivate) && 'private, until its file has basic_auth or copies.public',
+    ],
+    ['Network', isOffline && 'offline, until its file has copies.online'],
     ['Jobs', areJobsHeld && 'held, so that they cannot act for the original'],
   ];
 }

@@ -5,6 +5,7 @@ import { isWorker, type StoredService } from '../../service/index.ts';
 import type { Advice, OpenService } from '../fieldRow.ts';
 import type { FieldValue } from '../fieldValue.ts';
 import { pathLengthMax } from '../limits.ts';
+import { flagAdvice, flagIn } from './accessFields.ts';
 
 const domainAdvice = 'Use host names such as shop.example.org, without http:// and ports.';
 
@@ -55,10 +56,11 @@ export function readCheck({ text = '' }: FieldValue, service: OpenService): Advi
   return undefined;
 }
 
-export function readCompress({ text = '' }: FieldValue, service: OpenService): Advice {
-  if (/^(false|no|off)$/i.test(text)) service.isUncompressed = true;
+export function readCompress(value: FieldValue, service: OpenService): Advice {
+  const compresses = flagIn(value);
+  if (compresses === false) service.isUncompressed = true;
 
-  return /^(true|yes|on|false|no|off)$/i.test(text) ? undefined : 'Use true or false.';
+  return compresses === undefined ? flagAdvice : undefined;
 }
 
 function isUrlPath(text: string): boolean {

@@ -42,7 +42,7 @@ async function portForServices({ ingress }: Place): Promise<number> {
   return portOf(await ingress.listeners.open(server, '127.0.0.1', 0));
 }
 
-test.each(['shop.example.org', 'shop.anything', 'SHOP.localhost:80'])('%s asks for a password', async (host) => {
+test.each(['shop.example.org', 'SHOP.localhost:80'])('%s asks for a password', async (host) => {
   const { port } = await Place.start([await instanceOf()], [{ logins, domains: ['shop.example.org'] }]);
 
   expect(await ask(port, { headers: { host, 'x-selfman-internal': '1' } })).toMatchObject({

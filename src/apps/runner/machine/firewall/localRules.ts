@@ -51,7 +51,9 @@ export function localCommands(table: string): readonly string[] {
     rule('confine', 'oif != lo accept'),
     rule('confine', 'meta skuid . tcp dport @own_tcp accept'),
     rule('confine', 'meta skuid . udp dport @own_udp accept'),
-    rule('confine', 'jump public'),
+    // The ingress takes the other addresses of loopback for those of an operator.
+    rule('confine', 'ip saddr != { 127.0.0.0, 127.0.0.2-127.255.255.255 } jump public'),
+    rule('confine', 'meta nfproto ipv6 jump public'),
     ...tcp.flatMap(({ ifRefused, onAttempt }) => [
       rule('confine', `${ifRefused} goto refuse`),
       rule('confine', `${onAttempt} accept`),

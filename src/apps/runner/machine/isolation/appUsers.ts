@@ -16,6 +16,11 @@ const wideRange: IdRange = { first: 0x7000_0000, count: 0x0f00_0000 };
 /** For containers that have only 65,536 IDs: the range of systemd's dynamic users. */
 const narrowRange: IdRange = { first: 61_184, count: 4_336 };
 
+/** Whether a user ID may be that of an application. */
+export function isAppUid(uid: number): boolean {
+  return [wideRange, narrowRange].some(({ first, count }) => uid >= first && uid < first + count);
+}
+
 /** Gives each application a user ID of its own, which stays the same across restarts. */
 export class AppUsers {
   readonly #folder: string;
