@@ -66,7 +66,7 @@ There, \`port\` and \`tcp\` default to the \`ports\` of the service, and \`tcp: 
 
 ${tableOf(Object.entries(composeFields))}
 
-At the top of the file, \`x-selfman\` takes ${Object.keys(resourceFields).map(code).join(' and ')}.
+At the top of the file, \`x-selfman\` takes ${Object.keys(resourceFields).map(code).join(', ')}.
 `;
 
 if (!process.argv.includes('--check')) writeFileSync(page, text);

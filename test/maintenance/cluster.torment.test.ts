@@ -12,7 +12,7 @@ test('the peers of selfman cluster are upgraded, stop with it, and keep their ve
   timeout: testMsMax,
 }, async () => {
   const { first, folder } = bedForTest({ machines: 1 });
-  first.link(join(root, 'bin/selfman.js'));
+  first.link(join(root, 'bin/selfman.js'), true);
   const versions = async () => (await first.status()).peers.map(({ version }) => version);
 
   const cluster = first.spawn('selfman cluster --data ./a >cluster.log 2>&1');

@@ -1,10 +1,13 @@
 /** Keeps the output in the guides current. With SELFMAN_UPDATE_SAMPLES=1 it rewrites the samples that differ. */
 import { once } from 'node:events';
+import { appendFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { hangMs } from '../fixtures/hangLimit.ts';
 import { Processes } from '../fixtures/peers/processes.ts';
+import { noHealthyTime } from '../fixtures/quickDeployment.ts';
 import { Reader, server } from './reader.ts';
 import { filesIn, isLong } from './samples.ts';
 
@@ -16,6 +19,7 @@ beforeAll(async () => {
   reader = new Reader(await Processes.start(3, ['--ingress', '127.0.0.1:0', '--host', 'demo']));
 
   for (const guide of ['apps.md', 'compose.md', 'containers.md', 'policy.md']) reader.write(filesIn(guide));
+  appendFileSync(join(reader.folder, 'shop/selfman.yaml'), `\n${noHealthyTime}\n`);
   for (const app of ['shop', 'hello']) reader.write({ [`${app}/server.js`]: server });
 });
 

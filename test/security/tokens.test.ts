@@ -8,6 +8,7 @@ import { Peer } from '../../dist/peer/process/index.js';
 import { operations } from '../../dist/peer/process/operations/table.js';
 import { hangMs } from '../fixtures/hangLimit.ts';
 import { outcomeOf } from '../fixtures/peers/processes.ts';
+import { noHealthyTime } from '../fixtures/quickDeployment.ts';
 import { httpRequests } from './permissions/httpRequests.ts';
 
 /* A real peer with the application `classified`, and a token for others. No response to the token may have that name. */
@@ -37,7 +38,10 @@ const asCi = (words: string) => selfman(words, { SELFMAN_TOKEN: line });
 function writeSite(name: string, settings = ''): string {
   mkdirSync(join(folder, name), { recursive: true });
   writeFileSync(join(folder, name, 'index.html'), name);
-  writeFileSync(join(folder, name, 'selfman.yaml'), `services: { web: { ${settings || 'static: .'} } }`);
+  writeFileSync(
+    join(folder, name, 'selfman.yaml'),
+    `services: { web: { ${settings || 'static: .'} } }\n${noHealthyTime}`,
+  );
 
   return name;
 }

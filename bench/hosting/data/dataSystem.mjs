@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import pg from 'pg';
+import { withoutHealthyTime } from '../../../test/fixtures/quickDeployment.ts';
 import { DeployedApps, pause, program, server } from '../deployedApps.mjs';
 
 export const databaseApp = {
@@ -50,7 +51,7 @@ export class DataSystem extends DeployedApps {
   }
 
   deployFiles(files, name = 'shop') {
-    for (const [path, text] of Object.entries(files)) {
+    for (const [path, text] of Object.entries(withoutHealthyTime(files))) {
       mkdirSync(dirname(join(this.folder, name, path)), { recursive: true });
       writeFileSync(join(this.folder, name, path), text);
     }

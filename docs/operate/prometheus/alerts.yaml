@@ -424,7 +424,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.subject }}: a new release fails on a path that the one before has served, and is not rolled back."
+          summary: "{{ $labels.subject }}: a new release crashes, or fails on a path that the one before has served, and is not rolled back."
           description: selfman status has the cause. Deploy a fix, or run selfman rollback {{ $labels.app }}. If the data was migrated, also run selfman backups restore --at with a time before the release, which loses later writes.
       - alert: SelfmanReleaseUndone
         expr: (max by (job, subject, app) (selfman_condition{kind="undone"} or (ALERTS{alertname="SelfmanReleaseUndone", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="undone"} or (ALERTS{alertname="SelfmanReleaseUndone", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanReleaseUndone", alertstate="firing"})

@@ -32,6 +32,8 @@ export interface AppPlan {
   readonly priority?: number | undefined;
   /** It sleeps after this time without clients. Missing: as the policy says. */
   readonly sleepAfterMs?: number | undefined;
+  /** How long its new instances must run without a restart; missing: the default. */
+  readonly healthyMs?: number | undefined;
   /** No file lists secrets, so each release gives its services all of them. */
   readonly hasAllSecrets?: true | undefined;
   /** Set by the peer. Missing if it was deployed when processes reached all ports of their machine. */
@@ -106,6 +108,18 @@ export interface Rollout {
   readonly guard?: Guard | undefined;
   /** How long a start with data may be silent, because it migrates. Missing: the default. */
   readonly migrationMsMax?: number | undefined;
+  /** In the phase `live`. Missing after a rollback, and if an older peer has ended the rollout. */
+  readonly probation?: Probation | undefined;
+}
+
+/** The first minutes of a live release, in which its crashes count against it. */
+export interface Probation {
+  /** The services that have not yet run for `healthyMs`. A paused one stays here until it has. */
+  readonly unproven: readonly string[];
+  /** By instance: its restarts before the release became live. Missing: none. */
+  readonly restarts: Readonly<Record<string, number>>;
+  /** How the release has crashed, until it has run for `releaseWatchMs` again. */
+  readonly crash?: string | undefined;
 }
 
 /** The range that an operator set with `selfman scale`, and the range in the file at that time. */

@@ -28,6 +28,7 @@ import type { PlacedApp } from './order.ts';
 import { type AppSnapshot, place } from './placement.ts';
 import { isSettling } from './points/guard.ts';
 import type { Diagnoses } from './quarantine/diagnoses.ts';
+import { followProbation } from './rollout/probation.ts';
 import { undoRegression } from './rollout/regression.ts';
 import { advance, type SlowPasses } from './rollout/rollout.ts';
 import { type BacklogChoice, BacklogScaler } from './scaling/backlog.ts';
@@ -206,7 +207,8 @@ export class AppController {
     const { nowMs, hosts, evictions, isScaleDue } = input;
     const stored = { app: within(input.allowed, before.app), placed: evictions.apply(before.placed) };
     const sleep = input.sleep && this.#sleep.decide(this.#snapshotOf(stored, input), input.sleep);
-    const seen = this.#snapshotOf({ ...stored, app: sleep?.app ?? stored.app }, input);
+    const found = this.#snapshotOf({ ...stored, app: sleep?.app ?? stored.app }, input);
+    const seen = { ...found, app: followProbation(found) };
 
     const mayUndo = input.mayPlace && !isRollingOut(seen.app) && !isSettling(seen.app) && !this.#hasLostPeer(input);
     const moved = mayUndo ? undoRegression(seen) : advance(seen, this.#traffic, this.#slow);

@@ -36,6 +36,7 @@ import { hostsIn, isAlive, PeerReports } from './peerReports.ts';
 import { isSettling, needsWorkflow } from './points/guard.ts';
 import { Apps, type ServiceFigures } from './port.ts';
 import { Diagnoses } from './quarantine/diagnoses.ts';
+import { isUnproven } from './rollout/probation.ts';
 import { Backlogs } from './scaling/backlog.ts';
 import { figuresOf, SharedFigures } from './scaling/sharedFigures.ts';
 import { TrafficHistory } from './scaling/trafficHistory.ts';
@@ -257,6 +258,7 @@ class HostingPeer {
     const isChanging = ({ app, placed }: PlacedApp): boolean =>
       isRollingOut(app) ||
       isSettling(app) ||
+      isUnproven(app) ||
       placed.instances.some(({ peer, isDone }) => !isDone && hosts.every((one) => one.peer !== peer));
     const hasNews = !hasRead || this.#isLeaving || requests !== this.#requests || this.#placedApps.some(isChanging);
     if (hasNews) this.#watch.noteNews();

@@ -200,6 +200,7 @@ export {
   archivePartBytes,
   calmPassMs,
   domainsMax,
+  healthyMsDefault,
   inheritedNamesMax,
   instancesMax,
   keeperStartMsDefault,
@@ -209,6 +210,7 @@ export {
   partsMax,
   releaseBytesMax,
   releasesKept,
+  releaseWatchMs,
   removalSweeps,
   sameDistanceMs,
   startMsDefault,
@@ -311,7 +313,8 @@ export { servicesGuardedIn, withPresentPasswords } from './rollout/keptPasswords
 export { checkLeftData, type Data, storesIn, usedStoresOf } from './rollout/leftData.ts';
 export { type ReleaseContent, withRelease } from './rollout/newRelease.ts';
 export { PathWatch, type Regression, watchedPathOf } from './rollout/pathWatch.ts';
-export { migrationIn, regressionOf, textOfRegression } from './rollout/regression.ts';
+export { isUnproven } from './rollout/probation.ts';
+export { migrationIn, regressionOf } from './rollout/regression.ts';
 export { withRestartOf } from './rollout/restarts.ts';
 export { type RollbackTarget, rollbackTargetOf } from './rollout/rollbackTarget.ts';
 export { preparationOf, withEndedRollout } from './rollout/rollout.ts';

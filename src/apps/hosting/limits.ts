@@ -178,6 +178,10 @@ export const diagnosisRestMsMax = 86_400_000;
 
 /** For this long after a release has become live, its paths are compared with those of the release before. */
 export const releaseWatchMs = 300_000;
+/** How long the instances of a new release must run without a restart until its deployment succeeds, by default. */
+export const healthyMsDefault = 10_000;
+/** An instance that ends this often during `releaseWatchMs` is in a crash loop. */
+export const loopCrashesMin = 3;
 /** The paths of one service that an ingress remembers, and the length of each. */
 export const watchedPathsMax = 1_000;
 export const watchedPathLengthMax = 200;

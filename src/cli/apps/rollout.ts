@@ -6,7 +6,7 @@ import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
 import { timeText } from '../core/format.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
-import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs } from '../core/limits.ts';
+import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs, returnMsMax } from '../core/limits.ts';
 import { accessLines } from './accessLines.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { RunOutput } from './runOutput.ts';
@@ -60,6 +60,7 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags, ad
     const app = await readApp(name, reader);
     const { rollout } = app;
     if (said !== '' || rollout?.phase !== 'preparing') await showOutput(app);
+    if (rollout?.undone?.release === release) throw new Exit(1, await undoneText(app, reader, advice));
     if (rollout?.to !== release) return followSuccessor(app, release, flags);
 
     if (app.awaitsData)
@@ -86,6 +87,9 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags, ad
     if (overdue === undefined) punctualMs = performance.now();
     else if (performance.now() - punctualMs > overdueMsMax) throw new Exit(1, overdueText(app, overdue));
 
+    if (rollout.crash !== undefined) throw new Exit(1, crashText(app, advice));
+    if (rollout.isUnproven) continue;
+
     // Until then other peers may still send requests to the release that ends.
     if (rollout.phase === 'live' || rollout.phase === 'back') await pause(peersFollowMs);
     if (rollout.phase === 'live') return showLive(app, flags);
@@ -96,6 +100,13 @@ async function waitUntilLive(name: string, release: number, flags: PeerFlags, ad
     1,
     `v${release} is not live after ${deployMsMax / 60_000} minutes. The rollout continues, and selfman apps shows it.`,
   );
+}
+
+/** Ends when a service that was paused through the last deployment has run. Throws if it crashes. */
+export async function followFirstStart(name: string, flags: PeerFlags): Promise<void> {
+  const { rollout } = await readApp(name, new PatientReader(flags, `The start of ${name}`));
+
+  if (rollout?.isUnproven) await followRollout(name, rollout.to, flags);
 }
 
 /** An undo needs the backups, and so can take long. */
@@ -126,6 +137,34 @@ async function takenBackText(name: string, rollout: Rollout, { reader, notes, ad
     ...news,
     returnText(app),
     ...choiceLines(app),
+    advice,
+  ];
+
+  return lines.filter(Boolean).join('\n');
+}
+
+/** Waits for the rollback by which the system takes a live release back. */
+async function undoneText(first: AppReport, reader: PatientReader, advice: string | undefined): Promise<string> {
+  const { release, reason } = first.rollout!.undone!;
+  const endMs = performance.now() + returnMsMax;
+
+  let app = first;
+  for (; isRollingOut(app) && performance.now() < endMs; await pause(deployPollMs))
+    app = await readApp(app.name, reader);
+
+  const state = app.release === release ? `The rollback goes on, and selfman apps shows it.` : returnText(app);
+  return [`v${release} was taken back: ${reason}.`, state, advice].filter(Boolean).join('\n');
+}
+
+function crashText({ name, release, releases, rollout, regression }: AppReport, advice: string | undefined): string {
+  const before = predecessorOf(releases, release);
+  const stay = regression?.migration === undefined ? 'It stays' : `It stays, because ${regression.migration}`;
+  const withData = regression?.migration === undefined ? '' : ' Add --with-data to take its data back too.';
+  const back = before && `Back to v${before.number}: selfman rollback ${name}.${withData}`;
+  const lines = [
+    `v${release} crashes: ${rollout!.crash}.`,
+    `${stay}, and the peers keep restarting it. See selfman logs ${name}, and deploy a fix.`,
+    back,
     advice,
   ];
 
@@ -196,7 +235,9 @@ export async function showLive(app: AppReport, flags: PeerFlags): Promise<void> 
   for (const line of liveWarnings(app)) console.error(line);
 
   for (const { name } of app.services.filter(({ isPaused }) => isPaused))
-    console.error(`Warning: ${app.name}.${name} is paused, so this release has not started it.`);
+    console.error(
+      `Warning: ${app.name}.${name} is paused, so this release has not started it. Its next start is checked.`,
+    );
 
   const open = app.instances.find(({ release, portWarning }) => release === app.release && portWarning !== undefined);
   if (open !== undefined)

@@ -2,6 +2,7 @@ import type { PeerFlags } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
 import { change } from './apps.ts';
 import { setPaused } from './pause.ts';
+import { followFirstStart } from './rollout.ts';
 import { parseServiceName } from './serviceName.ts';
 
 interface Scaling {
@@ -25,6 +26,7 @@ export async function scale(words: readonly string[], flags: PeerFlags): Promise
     const range = min === max ? `${min}` : `${min}-${max}`;
     const limit = range === instances.replace(/\s/g, '') ? '' : ', as many as the policy allows';
     console.log(`${app}: ${service} gets ${range} instances${limit}, until you deploy a file with another number.`);
+    await followFirstStart(app, flags);
   }
 }
 

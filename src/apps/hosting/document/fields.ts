@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { sleepTime } from '../../../management/autopilot/document/index.ts';
 import {
   domainsMax,
+  healthyMsDefault,
   instancesMax,
   isReservedSecret,
   type Job,
@@ -10,6 +11,7 @@ import {
   postgresMajorMin,
   previewSleepAfterMs,
   priorityMax,
+  releaseWatchMs,
   startMsDefault,
   startMsMost,
   variablePattern,
@@ -44,6 +46,7 @@ import { backlogSchema, readBacklog } from './readers/backlogField.ts';
 import { basicAuthSchema, readBasicAuth } from './readers/basicAuthField.ts';
 import { readDockerfile, readImage, readPort, readTemporary } from './readers/containerFields.ts';
 import {
+  healthyTime,
   keepSize,
   memorySize,
   readCommand,
@@ -481,7 +484,15 @@ export const resourceFields = {
     default: `\`sleep\` of the policy; ${sleepTime.print(previewSleepAfterMs)} for a preview`,
     help: `The time without clients after which it [sleeps](../operate/resources.md#sleep): ${sleepTime.allowed}.`,
   },
-} satisfies FieldTable<Open<Pick<AppFile, 'copies' | 'priority' | 'sleepAfterMs'>>>;
+  min_healthy_time: {
+    alsoCalled: ['min_ready_seconds', 'settle', 'monitor'],
+    read: amountInto('healthyMs', healthyTime),
+    stored: { healthyMs: z.number().min(0).max(releaseWatchMs).optional() },
+    example: '30s',
+    default: healthyTime.print(healthyMsDefault),
+    help: `How long new instances must [run without a restart](apps.md#crashes) until a deployment succeeds: ${healthyTime.allowed}.`,
+  },
+} satisfies FieldTable<Open<Pick<AppFile, 'copies' | 'priority' | 'sleepAfterMs' | 'healthyMs'>>>;
 
 /** The settings at the top of `selfman.yaml`. */
 export const appFields: FieldTable<Open<Omit<AppFile, 'services' | 'jobs'>>> = {

@@ -4,22 +4,31 @@ import type { Host } from '../instance.ts';
 import { regressionConfirmMs, releaseWatchMs } from '../limits.ts';
 import type { AppSnapshot } from '../placement.ts';
 import { type Container, hasInstances, isPublic, kindOf, type StoredService } from '../service/index.ts';
-import type { Regression } from './pathWatch.ts';
+import { isYoungerThan } from './probation.ts';
 import { rollbackTargetOf } from './rollbackTarget.ts';
 
-/** Returns a path that some ingress has seen break with the live release. */
-export function regressionOf({ name, live }: App, hosts: readonly Host[]): Regression | undefined {
-  return hosts
-    .flatMap(({ regressions = [] }) => regressions)
-    .find(({ app, release }) => app === name && release === live);
+/** How the live release fails, and the release that has served before it. */
+export interface ReleaseFault {
+  readonly release: number;
+  readonly previous: number;
+  readonly problem: string;
 }
 
-export function textOfRegression({ path, previous }: Regression): string {
-  return `${path} fails, which v${previous} has served`;
+/** Returns a crash of the live release, or a path that some ingress has seen break with it. */
+export function regressionOf(app: App, hosts: readonly Host[]): ReleaseFault | undefined {
+  const { name, live, rollout } = app;
+  const crash = rollout?.probation?.crash;
+  const previous = releaseOf(app, live)?.replaces;
+  if (crash !== undefined && previous) return { release: live, previous, problem: crash };
+
+  const broken = hosts
+    .flatMap(({ regressions = [] }) => regressions)
+    .find((one) => one.app === name && one.release === live);
+  return broken && { ...broken, problem: `${broken.path} fails, which v${broken.previous} has served` };
 }
 
 /** Returns why the release before may no longer fit the data; undefined if nothing can have migrated that. */
-export function migrationIn(app: App, { release, previous }: Regression): string | undefined {
+export function migrationIn(app: App, { release, previous }: ReleaseFault): string | undefined {
   const next = releaseOf(app, release)!;
   const old = releaseOf(app, previous);
   if (old === undefined) return `v${previous} is no longer kept`;
@@ -50,18 +59,18 @@ export function touchesData(service: StoredService, { services }: Release): bool
   return services.some((other) => isUsed(other) && (other.keep !== undefined || !hasInstances(other)));
 }
 
-/** Returns to the release before if the new one has broken a path. A rollback is never undone, so this cannot oscillate. */
-export function undoRegression({ app, hosts, wallMs, ageMs }: AppSnapshot): App {
+/** Returns to the release before if the new one crashes or has broken a path. A rollback is never undone, so this cannot oscillate. */
+export function undoRegression(snapshot: AppSnapshot): App {
+  const { app, hosts, wallMs, ageMs } = snapshot;
   const { rollout, live } = app;
   if (rollout?.phase !== 'live' || rollout.rolledBackBy !== undefined || app.isStopped) return app;
 
-  // The first age begins again with each manager, and the wall clock may be wrong.
-  const isRecent = Math.max(ageMs(`live ${live}`), wallMs - rollout.sinceMs) < releaseWatchMs + 2 * regressionConfirmMs;
+  const isRecent = isYoungerThan(releaseWatchMs + 2 * regressionConfirmMs, snapshot);
   const regression = regressionOf(app, hosts);
   if (!isRecent || regression === undefined || migrationIn(app, regression) !== undefined) return app;
-  if (ageMs(`regression ${live}`) < regressionConfirmMs) return app;
+  if (rollout.probation?.crash === undefined && ageMs(`regression ${live}`) < regressionConfirmMs) return app;
 
-  const undone = { release: live, reason: textOfRegression(regression) };
+  const undone = { release: live, reason: regression.problem };
   const times = { sinceMs: wallMs, beganMs: wallMs };
   const by = 'the system';
   const back = rollbackTargetOf(app, { target: releaseOf(app, regression.previous)!, by, nowMs: wallMs });

@@ -23,6 +23,7 @@ import { isPublic, type StoredService } from '../service/index.ts';
 import { canPromote, faultOf, isSlower } from './canary.ts';
 import { withAddedPasswords } from './keptPasswords.ts';
 import { canHaveCanary } from './newRelease.ts';
+import { newProbation } from './probation.ts';
 
 /** The number of consecutive passes in which the canary of each application was too slow. */
 export type SlowPasses = Map<string, number>;
@@ -67,7 +68,7 @@ export function advance(snapshot: AppSnapshot, traffic: TrafficHistory, slow: Sl
     default: {
       const bad = app.live === 0 ? undefined : faultOf(comparison(snapshot, traffic));
       if (bad !== undefined) return end(bad);
-      return isWhole(snapshot, release) ? live(app, release, wallMs) : app;
+      return isWhole(snapshot, release) ? live(snapshot, release) : app;
     }
   }
 }
@@ -97,14 +98,18 @@ export function withEndedRollout(before: App, reason: string, wallMs: number, re
   return enter(app, { ...rollout, isUnprepared: isUnprepared(rollout) }, 'failing', wallMs, reason);
 }
 
-function live(app: App, { number }: Release, wallMs: number): App {
+function live(snapshot: AppSnapshot, release: Release): App {
+  const { app, wallMs } = snapshot;
+  const { number } = release;
+
   // No later rollback may choose a release that was taken back.
   const changed = [number, app.rollout!.undone?.release];
   const releases = app.releases.map((one) =>
     changed.includes(one.number) ? { ...one, wasLive: one.number === number } : one,
   );
   const next = { ...enter(app, app.rollout!, 'live', wallMs, ''), live: number, ahead: undefined, releases };
-  if (app.rollout!.rolledBackBy === undefined) return next;
+  if (app.rollout!.rolledBackBy === undefined)
+    return { ...next, rollout: { ...next.rollout!, probation: newProbation(snapshot, release) } };
 
   return { ...next, rollbacks: [...(app.rollbacks ?? []), { release: number, endedMs: wallMs }].slice(-rollbacksKept) };
 }

@@ -2,6 +2,7 @@
 import { cancelledEnding } from '../../../management/httpApi/index.ts';
 import { type App, releaseOf } from '../app.ts';
 import { isSettling } from '../points/guard.ts';
+import { isUnproven } from '../rollout/probation.ts';
 import { attemptTriesMax } from './limits.ts';
 import type { Attempt } from './source.ts';
 
@@ -60,6 +61,11 @@ function afterRelease(attempt: Attempt & { readonly release: number }, app: App 
   if (rollout.undone !== undefined && hasCommit(rollout.undone.release))
     return ended(attempt, 'failed', `v${rollout.undone.release} was taken back: ${rollout.undone.reason}`);
   if (state === 'live') return attempt;
+
+  const crash = rollout.probation?.crash;
+  if (hasCommit(live) && crash !== undefined) return ended(attempt, 'failed', `v${live} crashes: ${crash}`);
+  if (hasCommit(live) && isUnproven(app))
+    return { ...attempt, state: 'rolling-out', release: live, problem: undefined };
 
   // A new secret may have given a failing release what it lacked.
   if (hasCommit(live)) return { ...attempt, state: 'live', release: live, problem: undefined };

@@ -3,6 +3,7 @@ import { type ImageChange, type RehearsalReport, textOfChanges } from '../../../
 import { type App, isRollingOut, releaseOf } from '../app.ts';
 import { isSettling, notBegun } from '../points/guard.ts';
 import { pointNameOf } from '../points/restorePoint.ts';
+import { isUnproven } from '../rollout/probation.ts';
 import { type AppUpdates, type Attempt, hasImages, isSameChange, withOffer, withRefusal } from './offers.ts';
 
 /** The start of the problem of a task that its peer cannot keep from the network. */
@@ -46,9 +47,19 @@ export function endOfAttempt(app: App, attempt: Attempt): AttemptEnd | undefined
   const { release, changes } = attempt;
   const { name, rollout } = app;
   const isOwn = rollout?.to === release;
-  if (isOwn && (isRollingOut(app) || isSettling(app))) return undefined;
+  if (isOwn && (isRollingOut(app) || isSettling(app) || isUnproven(app))) return undefined;
 
   const versions = textOfChanges(changes);
+  const crash = isOwn ? rollout.probation?.crash : undefined;
+  if (rollout?.undone?.release === release) {
+    const { reason } = rollout.undone;
+    return { outcome: 'rejected', reason, text: `${name} was not updated ${versions}: ${reason}.` };
+  }
+  if (crash !== undefined) {
+    const text = `${name} was updated ${versions}, and v${release} crashes: ${crash}. ${undoText(app, attempt)}`;
+    return { outcome: 'rejected', reason: crash, text };
+  }
+
   if (releaseOf(app, release)?.wasLive || hasImages(releaseOf(app, app.live), changes, 'to'))
     return { outcome: 'applied', text: `${name} was updated ${versions}, as v${release}. ${undoText(app, attempt)}` };
 

@@ -40,6 +40,10 @@ export interface AppReport {
     readonly undone?: { readonly release: number; readonly reason: string };
     /** Sentences about its restore points, and about the data after its failure. */
     readonly notes?: readonly string[];
+    /** Its release serves, and has not yet run for long enough without a restart. */
+    readonly isUnproven?: true;
+    /** How its release has crashed after it became live. */
+    readonly crash?: string | undefined;
     /** It is that of an update, which reports its own result. */
     readonly isUpdate?: true;
     /** Nothing of it runs before its restore point is taken. */
@@ -51,7 +55,7 @@ export interface AppReport {
   };
   /** By service: a failed release that it keeps running, because that may have changed its volume. */
   readonly ahead?: Readonly<Record<string, number>> | undefined;
-  /** The live release has broken a path. `migration`: why the release before may no longer fit the data. */
+  /** The live release crashes, or has broken a path. `migration`: why the release before may no longer fit the data. */
   readonly regression?: { readonly problem: string; readonly migration?: string | undefined };
   /** Releases to which it can go back, the newest last. */
   readonly releases: readonly {

@@ -112,7 +112,7 @@ export const appRows: readonly Row[] = [
     id: 'regression/APP',
     severity: 'critical',
     alert: { name: 'ReleaseFailing', afterMs: 30 * secondMs },
-    when: 'a new release fails on a path that the one before has served, and is not rolled back',
+    when: 'a new release crashes, or fails on a path that the one before has served, and is not rolled back',
     nextStep:
       'Deploy a fix, or run `selfman rollback APP`. If the data was migrated, also run `selfman backups restore --at` with a time before the release, which loses later writes.',
     source: 'apps',

@@ -15,6 +15,7 @@ import {
   isSettling,
   isStepIn,
   isUnprepared,
+  isUnproven,
   type Job,
   type JobStatus,
   jobStatusesOf,
@@ -40,7 +41,6 @@ import {
   starvedServicesOf,
   stopsOf,
   textOfAddress,
-  textOfRegression,
   wantedOf,
   wasCancelled,
 } from '../../../apps/hosting/index.ts';
@@ -60,7 +60,7 @@ export interface Known {
 function regressionIn(app: App, hosts: readonly Host[]): Pick<AppReport, 'regression'> | undefined {
   const found = regressionOf(app, hosts);
 
-  return found && { regression: { problem: textOfRegression(found), migration: migrationIn(app, found) } };
+  return found && { regression: { problem: found.problem, migration: migrationIn(app, found) } };
 }
 
 export function appReports({ apps, placements, hosts, figures, data = [] }: Known): readonly AppReport[] {
@@ -151,6 +151,8 @@ function rolloutReport(app: App, rollout: Rollout): NonNullable<AppReport['rollo
     ...(undone && { undone }),
     ...(rollout.isDataOnly && { isDataOnly: true }),
     ...(isUnprepared(rollout) && { isUnprepared: true }),
+    ...(isUnproven(app) && { isUnproven: true }),
+    crash: rollout.probation?.crash,
     ...(guard?.notes?.length && { notes: guard.notes }),
     ...(guard?.isExclusive && { isUpdate: true }),
     ...(isHeldBack(rollout) && { awaitsPoint: true }),

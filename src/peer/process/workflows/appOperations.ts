@@ -10,6 +10,7 @@ import {
   isPreparation,
   isRollingOut,
   isSettling,
+  isUnproven,
   type KeptFiles,
   preparationOf,
   type Rollout,
@@ -87,10 +88,11 @@ function rolloutOperation(app: App, rollout: Rollout, { runs }: AppPlacements): 
   };
 }
 
-function rolloutProgress(app: App, { phase, reason }: Rollout, run: Run | undefined): Progress {
+function rolloutProgress(app: App, { phase, reason, probation }: Rollout, run: Run | undefined): Progress {
   if (run !== undefined && !hasEnded(run)) return runProgress(run);
   if (isSettling(app)) return { state: 'running', step: 'has failed, and waits until its data is saved or restored' };
-  if (phase === 'live') return { state: 'done' };
+  if (isUnproven(app)) return { state: 'running', step: 'serves, and must run without a restart' };
+  if (phase === 'live') return probation?.crash === undefined ? { state: 'done' } : failed(probation.crash);
   if (phase === 'failing' || !isRollingOut(app)) return failed(reason);
   if (app.isStopped) return { state: 'waiting', step: `waits until ${app.name} is started` };
 

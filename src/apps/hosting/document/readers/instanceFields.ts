@@ -1,5 +1,5 @@
 import { duration, size } from '../../../../management/autopilot/document/index.ts';
-import { instancesMax, startMsMost, stopMsMost } from '../../index.ts';
+import { instancesMax, releaseWatchMs, startMsMost, stopMsMost } from '../../index.ts';
 import { type Count, kindOf } from '../../service/index.ts';
 import type { Value } from '../appDocument.ts';
 import { parseComposeTime } from '../composeTime.ts';
@@ -20,6 +20,7 @@ export const memorySize = size({ min: memoryBytesMin, max: memoryBytesMax });
 export const keepSize = size({ min: keepLimitBytesMin, max: keepLimitBytesMax });
 export const stopTime = duration({ min: 0, max: stopMsMost }, 's');
 export const startTime = duration({ min: 1_000, max: startMsMost }, 's');
+export const healthyTime = duration({ min: 0, max: releaseWatchMs }, 's');
 const goalTime = duration({ min: goalMsMin, max: goalMsMax }, 's');
 
 export const countAdvice = `Use a number such as 3 or a range such as 2-10, from 1 to ${instancesMax}.`;
