@@ -110,6 +110,7 @@ function addDeployCommand(program: Command, add: Add): void {
     .option('--expires <time>', 'make a preview, which is deleted with its data this long from now, such as 3d')
     .option('--drop-variables', 'go on although variables of a Compose file lose their values')
     .option('--leave-data', 'go on although a renamed service gets an empty database, folder or store')
+    .option('--stored-images', 'go on with the last pulled images if their registry does not answer')
     .action(async (folder, options) => (await import('./deploy/deploy.ts')).deploy(folder, options));
 
   addUpdateOptions(deploy);

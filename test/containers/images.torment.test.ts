@@ -146,5 +146,6 @@ volumes: { data: {} }`,
 
   registry.stop();
   const second = { 'selfman.yaml': 'services: { web: { image: "layered:next", command: serve 80 } }' };
-  expect(await deployFiles(first, 'second', second)).toContain('stays as it was last pulled');
+  await expect(deployFiles(first, 'second', second)).rejects.toThrow('layered:next cannot be checked');
+  expect(await deployFiles(first, 'second', second, '--stored-images')).toContain('stays as it was last pulled');
 });

@@ -194,16 +194,22 @@ test('a container in maintenance keeps getting its requests', async () => {
   expect(await shellOf(bed.first, 'updating', 'ls /tmp')).toBe('maintenance');
 });
 
-test('with the registry switched off, a changed variable is deployed', async () => {
-  const release = (word: string) =>
-    deployFiles(bed.first, 'offline', {
-      'compose.yaml': `services:\n  web: { image: busybox, ports: ["80"], environment: [WORD=${word}] }\n  built: { build: . }\n`,
-      Dockerfile: 'FROM busybox\nRUN touch /made',
-    });
+test('with the registry switched off, a changed variable is deployed only with the stored images', async () => {
+  const release = (word: string, options = '') =>
+    deployFiles(
+      bed.first,
+      'offline',
+      {
+        'compose.yaml': `services:\n  web: { image: busybox, ports: ["80"], environment: [WORD=${word}] }\n  built: { build: . }\n`,
+        Dockerfile: 'FROM busybox\nRUN touch /made',
+      },
+      options,
+    );
 
   await release('one');
   registry.stop();
 
-  expect(await release('two')).toContain('busybox stays as it was last pulled');
+  await expect(release('two')).rejects.toThrow('--stored-images');
+  expect(await release('two', '--stored-images')).toContain('busybox stays as it was last pulled');
   expect(await shellOf(bed.first, 'offline', 'echo $WORD')).toBe('two');
 });

@@ -31,6 +31,8 @@ interface DeployFlags extends CheckFlags {
   readonly init?: boolean;
   /** Go on although a renamed service leaves its data behind. */
   readonly leaveData?: boolean;
+  /** Go on with the last pulled images if their registry does not answer. */
+  readonly storedImages?: boolean;
   /** The life of a preview, such as `3d`. */
   readonly expires?: string;
   /** The application whose last backups a new one gets. */
@@ -159,6 +161,7 @@ function queryOf(flags: DeployFlags): URLSearchParams {
     ...((env ?? dataFrom) !== undefined && { 'copy-data': '' }),
     ...(withJobs && { 'with-jobs': '' }),
     ...(flags.exactImages && { 'exact-images': '' }),
+    ...(flags.storedImages && { 'stored-images': '' }),
     ...(flags.upgradePostgres && { 'upgrade-postgres': '' }),
     ...(flags.acceptUnknown && { 'accept-unknown': '' }),
     ...(flags.rehearse && { rehearse: '' }),

@@ -100,21 +100,31 @@ export const appOperations: readonly Operation[] = [
       'with-jobs': flag,
       'copy-data': flag,
       'exact-images': flag,
+      'stored-images': flag,
       'upgrade-postgres': flag,
       'accept-unknown': flag,
       rehearse: flag,
     },
-    auditedInput: ['expires', 'data-from', 'exact-images', 'upgrade-postgres', 'accept-unknown', 'rehearse'],
+    auditedInput: [
+      'expires',
+      'data-from',
+      'exact-images',
+      'stored-images',
+      'upgrade-postgres',
+      'accept-unknown',
+      'rehearse',
+    ],
     bodyBytesMax: releaseBytesMax + 1024 * 1024,
     summary:
-      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`, or until the operation that `copy-data` begins has copied that data. `exact-images` ignores what [updates](../operate/updates.md) have decided. `upgrade-postgres` begins an operation in its place if a database gets a later major version, with `accept-unknown` also after a rehearsal that has proved nothing. `rehearse` only begins a rehearsal. The response has lines of JSON (type `DeployLine`)',
+      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`, or until the operation that `copy-data` begins has copied that data. `exact-images` ignores what [updates](../operate/updates.md) have decided. `stored-images` takes the last pulled image of a tag whose registry does not answer. `upgrade-postgres` begins an operation in its place if a database gets a later major version, with `accept-unknown` also after a rehearsal that has proved nothing. `rehearse` only begins a rehearsal. The response has lines of JSON (type `DeployLine`)',
     run(peer, input, context) {
       const { expires, 'data-from': dataFrom, 'with-jobs': runsJobs, 'leave-data': mayLeaveData } = input;
       const preview = { lifeMs: expires && expires * 1_000, dataFrom, runsJobs };
       const refusal =
         dataFrom === undefined ? undefined : refusalOfApp(context, dataFrom, `use --data-from ${dataFrom}`);
       const keepsPriority = tokenOf(context) !== undefined;
-      const options = { mayLeaveData, preview, keepsPriority, hasExactImages: input['exact-images'] };
+      const images = { hasExactImages: input['exact-images'], mayUseStoredImages: input['stored-images'] };
+      const options = { mayLeaveData, preview, keepsPriority, ...images };
 
       return (
         refusal ??

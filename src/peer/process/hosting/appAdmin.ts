@@ -93,6 +93,8 @@ export interface Deployment {
   readonly by?: string | undefined;
   /** Its databases may have later major versions. Only a workflow can deploy that. */
   readonly mayUpgrade?: boolean | undefined;
+  /** It takes the images that were last pulled if their registry does not answer. */
+  readonly mayUseStoredImages?: boolean | undefined;
   /** The id of its `Turn`. */
   readonly turn?: string | undefined;
 }

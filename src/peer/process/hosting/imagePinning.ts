@@ -100,7 +100,7 @@ async function pinAll(
 }
 
 export async function pin(service: StoredService, pinning: Pinning): Promise<Result<PinnedImage, string>> {
-  const { app, peers, client, secretOf } = pinning;
+  const { app, peers, client, secretOf, deployment } = pinning;
   const lacking = (reason: string) => failure(`${service.name} has no image: ${reason.replace(/\.$/, '')}`);
 
   const source = sourceOf(service, pinning);
@@ -111,7 +111,7 @@ export async function pin(service: StoredService, pinning: Pinning): Promise<Res
   if (!file.ok) return lacking(file.error);
 
   const request = { source: source.value, file: file.value, logins: secretOf(registrySecret) ?? '' };
-  const job = { kind: 'image', id, app, peers, ...request } as const;
+  const job = { kind: 'image', id, app, peers, mayUseStored: deployment.mayUseStoredImages, ...request } as const;
   const say = (line: string): Promise<void> => printLine(client, `${service.name}: ${line}`);
 
   const image = await runForBestArchitecture(job, service, pinning, say);

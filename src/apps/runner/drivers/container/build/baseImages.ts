@@ -24,7 +24,7 @@ export class BaseImages {
   /** By digest. */
   readonly #names = new Map<string, string>();
 
-  /** `cache`: it keeps them for the next build, which then needs no registry. */
+  /** `cache`: it keeps them for the next build, which then downloads only what has changed. */
   constructor(work: ImageWork, request: PullRequest, cache: string) {
     this.#cache = cache;
     this.#work = work;

@@ -8,6 +8,7 @@ import { type ImageReference, isOnLoopback, loginFor, parseReference } from './i
 import { digestOf } from './imageStore.ts';
 import { type ImageWork, jailHomeOf, runInJail, startInJail, supervise } from './imageWork.ts';
 import { documentBytesMax, progressMs, stalledMsMax } from './limits.ts';
+import { storedImageLine } from './registryOutage.ts';
 import { isAskedDirectly, locationOf } from './registrySettings.ts';
 import { digestOfTag } from './tagDigest.ts';
 
@@ -16,6 +17,8 @@ export interface PullRequest {
   readonly platform: string | undefined;
   /** The value of `registrySecret`. */
   readonly logins: string;
+  /** If the registry does not answer, a tag stands for the image that was last pulled. */
+  readonly mayUseStored?: boolean | undefined;
 }
 
 /** The digest of an image here, and the one in its registry. */
@@ -26,10 +29,6 @@ export interface Pulled {
 
 /** `umoci` reads no other compression. */
 const gzipOption = '--dest-compress-format=gzip';
-
-/** The registry is down or over its limit. Any other error, such as a wrong password, needs a person. */
-const outagePattern =
-  /dial tcp|connection re|no such host|timeout|EOF|too ?many ?requests|has stopped sending|status[^"]*\b(429|5\d\d)\b/i;
 
 /** Downloads the layers that this machine lacks. `known`: the last result for this reference, which the store has. */
 export async function pullImage(work: ImageWork, text: string, request: PullRequest, known?: Pulled): Promise<Pulled> {
@@ -46,9 +45,9 @@ export async function pullImage(work: ImageWork, text: string, request: PullRequ
 
   // The tag may move between the steps, so they use its digest.
   const origin = await inspect(`docker://${reference.name}${reference.version}`).then(digestOf, (error: Error) => {
-    if (known === undefined || !outagePattern.test(error.message)) throw error;
+    if (known === undefined) throw error;
 
-    work.say(`warning: ${text} stays as it was last pulled, because its registry does not answer: ${error.message}`);
+    work.say(storedImageLine({ reference: text, message: error.message, mayUseStored: request.mayUseStored }));
     return known.origin;
   });
   if (origin === known?.origin) return known;
