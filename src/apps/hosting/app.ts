@@ -55,6 +55,8 @@ export interface Release extends AppPlan {
   /** The SHA-256 of the packed files, by which they are stored. */
   readonly files: string;
   readonly bytes: number;
+  /** The modification time that its deployed files get, in milliseconds since 1970. Missing: they keep the time 0. */
+  readonly filesMs?: number | undefined;
   readonly atMs: number;
   /** Sealed values by their names. */
   readonly secrets: Readonly<Record<string, string>>;

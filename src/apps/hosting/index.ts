@@ -308,6 +308,7 @@ export {
   withRenewedRemoval,
 } from './removal.ts';
 export type { CheckRules } from './rollout/checkRules.ts';
+export { withLaterFiles } from './rollout/fileTimes.ts';
 export { instanceDropsOf } from './rollout/instanceDrops.ts';
 export { servicesGuardedIn, withPresentPasswords } from './rollout/keptPasswords.ts';
 export { checkLeftData, type Data, storesIn, usedStoresOf } from './rollout/leftData.ts';

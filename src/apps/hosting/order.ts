@@ -67,6 +67,8 @@ export interface Assignment {
   readonly release: number;
   /** The packed files of the release, by their SHA-256. */
   readonly files: string;
+  /** The modification time that those files get. */
+  readonly filesMs?: number | undefined;
   readonly kind: 'program' | 'files' | 'run';
   readonly command: string;
   readonly folder: string;
@@ -428,6 +430,7 @@ function assignmentOf(app: App, release: Release, service: StoredService, id: st
     service: service.name,
     release: release.number,
     files: release.files,
+    filesMs: release.filesMs,
     kind: runsCode(service) ? 'program' : 'files',
     command,
     folder,

@@ -4,6 +4,7 @@ import { isOnceIn } from '../placement.ts';
 import { withAhead } from '../points/guardSteps.ts';
 import type { StoredService } from '../service/index.ts';
 import { withAllSecrets } from '../variables.ts';
+import { filesTimeOf } from './fileTimes.ts';
 
 /** The content of a new release. `isPrepared`: its prepare command has succeeded with the same files and secrets. */
 export type ReleaseContent = Omit<Release, 'number' | 'atMs' | 'wasLive'> & { readonly isPrepared?: boolean };
@@ -26,6 +27,7 @@ export function withRelease(
     ...withAllSecrets(content, Object.keys(content.secrets)),
     number,
     atMs: nowMs,
+    filesMs: filesTimeOf(app, content.files, nowMs),
     wasLive: false,
     replaces: app.live,
     by: origin.by,

@@ -4,6 +4,7 @@ import { localVariablesName } from '../containers/localVariables.ts';
 import { withUnchanged } from '../containers/unchangedServices.ts';
 import { releaseValuePrefix } from '../references.ts';
 import { unusedSecrets, withAllSecrets } from '../variables.ts';
+import { withLaterFiles } from './fileTimes.ts';
 import { servicesGuardedIn, withPresentPasswords } from './keptPasswords.ts';
 
 type Secrets = Release['secrets'];
@@ -41,7 +42,7 @@ export function rollbackTargetOf(before: App, request: RollbackRequest): Rollbac
   const lastCopy = before.releases.findLast(({ copyOf }) => copyOf === origin);
   const to = target.number === before.live ? target.number : (lastCopy ?? target).number;
   const keptPasswords = servicesGuardedIn(before, to);
-  const app = withPresentPasswords(before, to);
+  const app = withLaterFiles(withPresentPasswords(before, to), to, nowMs);
   const release = releaseOf(app, to)!;
 
   const newer = to === app.live ? {} : newerSecretsOf(app, { release, present, isSame });

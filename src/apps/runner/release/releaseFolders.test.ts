@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
@@ -16,6 +16,9 @@ async function machineWith(name: string, files: Files) {
 
   const packed = { files: 'hash', archive: join(folder, 'hash.tgz') } as PackedRelease;
   writeFiles(join(folder, 'project'), deployed);
+  utimesSync(join(folder, 'project/server.js'), 0, 0);
+  writeFileSync(join(folder, 'project/built.js'), 'built()');
+  utimesSync(join(folder, 'project/built.js'), 7, 7);
   writeFileSync(packed.archive, await pack(join(folder, 'project'), 1_000_000));
   writeFiles(join(folder, name), files);
 
@@ -30,7 +33,11 @@ async function machineWith(name: string, files: Files) {
     },
   });
 
-  return { earlier: join(folder, name), registry, open: () => folders.folderOf(packed) };
+  return {
+    earlier: join(folder, name),
+    registry,
+    open: (filesMs?: number) => folders.folderOf({ ...packed, filesMs }),
+  };
 }
 
 test('a sound folder of an earlier version stays in use', async () => {
@@ -62,4 +69,16 @@ test('an interrupted installation never serves', async () => {
   registry.isUp = false;
 
   await expect(open()).rejects.toThrow('the registry is down');
+});
+
+test('deployed files get the time of their release, and a later one when they come again', async () => {
+  const { open } = await machineWith('other', {});
+  const secondsAfter = async (filesMs: number) => {
+    const folder = await open(filesMs);
+    return ['server.js', 'built.js'].map((name) => Math.floor(statSync(join(folder, name)).mtimeMs / 1_000));
+  };
+
+  expect(await secondsAfter(1_800_000_000_123)).toEqual([1_800_000_000, 7]);
+  expect(await secondsAfter(1_800_000_060_000)).toEqual([1_800_000_060, 7]);
+  expect(await secondsAfter(1_800_000_000_123)).toEqual([1_800_000_060, 7]);
 });

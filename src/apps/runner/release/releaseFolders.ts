@@ -5,6 +5,7 @@ import { makePrivate, remove } from '../machine/index.ts';
 import type { PackedRelease } from '../workload/index.ts';
 import { unpack } from './archive.ts';
 import { findEarlierFolder, folderForNode, isBeyondDoubt } from './earlierFolders.ts';
+import { dateFiles } from './fileDates.ts';
 
 /** The services of the machine that release folders need. */
 export interface ReleaseFoldersHost {
@@ -36,6 +37,14 @@ export class ReleaseFolders {
 
   /** Returns the folder of a release. An application with a user of its own has a folder of its own. */
   async folderOf(packed: PackedRelease): Promise<string> {
+    const folder = await this.#open(packed);
+
+    // A folder outlasts its release, and the same files may come again after others.
+    if (packed.filesMs !== undefined) await dateFiles(folder, packed.filesMs);
+    return folder;
+  }
+
+  async #open(packed: PackedRelease): Promise<string> {
     const uid = this.#host.uidOf(packed);
     const base = packed.archive.replace(/\.tgz$/, uid === undefined ? '' : `.${uid}`);
     const folder = folderForNode(base);

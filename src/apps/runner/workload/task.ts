@@ -2,7 +2,7 @@ import type { Assignment, Container } from '../../hosting/index.ts';
 import type { Owner } from '../machine/index.ts';
 
 /** The packed files of a release on this machine, and the owner for which they are installed. */
-export interface PackedRelease extends Owner, Pick<Assignment, 'files'> {
+export interface PackedRelease extends Owner, Pick<Assignment, 'files' | 'filesMs'> {
   /** The path of the packed files. */
   readonly archive: string;
   /** The opened values that the installation of its packages gets as variables. */

@@ -7,6 +7,7 @@ import {
   stopsOf,
   storeStopOf,
   withGuard,
+  withLaterFiles,
   withNewerImages,
   withoutStop,
   withPresentPasswords,
@@ -269,8 +270,8 @@ async function switchRelease(
     rolledBackBy: by,
     ...(isDataOnly && { isDataOnly }),
   } as const;
-  const guarded = withPresentPasswords(app, plan.release);
-  if (failed === undefined) tx.put(apps.at(app.name), { ...guarded, live: plan.release, ahead: plan.ahead, rollout });
+  const prepared = withLaterFiles(withPresentPasswords(app, plan.release), plan.release, nowMs);
+  if (failed === undefined) tx.put(apps.at(app.name), { ...prepared, live: plan.release, ahead: plan.ahead, rollout });
 
   return { undo: undo?.number, former: { live: app.live, ahead: app.ahead, rollout: app.rollout } };
 }
