@@ -278,7 +278,9 @@ test('a folder returns to its absent primary when its restore on another peer is
 
     await new Commands(world, 0).restore('folder', Date.now());
     expect(folder().primary).not.toBe(primary);
-    expect(await new Commands(world, quietMsMax).cancel(([restore]) => restore, false)).toEqual({ kind: 'done' });
+    expect(
+      await new Commands(world, quietMsMax).cancel((all) => all.find(({ kind }) => kind !== 'deployment'), false),
+    ).toEqual({ kind: 'done' });
 
     holder.start();
     await checks.settle();

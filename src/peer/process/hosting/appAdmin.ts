@@ -18,6 +18,7 @@ import {
   isRollingOut,
   isStepIn,
   isUncheckedUpdate,
+  isUnproven,
   keeperFor,
   keptReleasesOf,
   keptVersionsOf,
@@ -605,7 +606,9 @@ function chosenReleaseOf(app: App, to: number | undefined): Release {
 }
 
 function unfinishedReleasesOf(app: App): readonly number[] | undefined {
-  return isRollingOut(app) ? [...(app.rollout!.includes ?? []), app.rollout!.to].slice(-releasesKept) : undefined;
+  if (!isRollingOut(app) && !isUnproven(app)) return undefined;
+
+  return [...(app.rollout!.includes ?? []), app.rollout!.to].slice(-releasesKept);
 }
 
 /** A client of an earlier version would follow a `release` for ever while its application is stopped. */

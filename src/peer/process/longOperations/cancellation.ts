@@ -5,6 +5,7 @@ import {
   idOfRecord,
   isRollingOut,
   isSettling,
+  isUnproven,
   type KeptFiles,
   withCancelledRuns,
   withEndedRollout,
@@ -64,6 +65,9 @@ export function cancelRecorded(
     tx.put(data.at(idOfRecord(set)), withFailedConversion(set, reason));
     return undefined;
   }
+
+  if (kind === 'deployment' && app !== undefined && isUnproven(app))
+    return `v${app.live} of ${name} is live already. To take it back: selfman rollback ${name}`;
 
   const isRollout = kind !== 'run' && app !== undefined && isRollingOut(app);
   if (isRollout && app.live === 0 && app.rollout!.phase !== 'preparing')

@@ -1,6 +1,13 @@
 /** OPS-4: one change of an application at a time. The claim follows from the records, so it cannot outlast its operation. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { hasEnded, isHeldBack, isPreparation, isSettling, isUnprepared } from '../../../apps/hosting/index.ts';
+import {
+  hasEnded,
+  isHeldBack,
+  isPreparation,
+  isSettling,
+  isUnprepared,
+  isUnproven,
+} from '../../../apps/hosting/index.ts';
 import { failure, type Result } from '../../../foundation/base/index.ts';
 import { mustWaitFor, type OperationReport, originOf } from '../../../management/httpApi/index.ts';
 import { idOfRun, operationsOn } from './appOperations.ts';
@@ -23,7 +30,8 @@ export function claimAgainst(state: AppState, change: ChangeKind): OperationRepo
     if (progress !== 'running') return false;
     if (kind !== 'deployment' && kind !== 'rollback' && kind !== 'run') return true;
     if (kind === 'deployment' && isSettling(app!)) return true;
-    if (change === 'start') return false;
+    // A live release that is only being watched has done all its work.
+    if (change === 'start' || (kind === 'deployment' && isUnproven(app!))) return false;
     // UPDATE-2: another release would take the place of the undo, or have the former images.
     if (kind === 'deployment' && app!.rollout!.guard?.isExclusive && !isHeldBack(app!.rollout!)) return true;
     if (kind === 'run') return migrations.some((run) => idOfRun(name, run) === id);
