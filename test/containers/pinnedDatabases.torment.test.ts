@@ -38,7 +38,7 @@ test.each(engines)(
     const writer = `while sleep 1; do while echo '${transfer}'; do sleep 0.01; done | ${client} 2> /dev/null; done`;
     const compose = `services:
   db: { image: ${image}, environment: ${environment}, x-selfman: { store: false } }
-  writer: { image: ${image}, entrypoint: [sh, -c, "${writer}"], init: true, depends_on: [db], deploy: { replicas: 2 } }`;
+  writer: { image: ${image}, entrypoint: [sh, -c, "${writer}"], init: true, depends_on: [db], deploy: { replicas: 2 }, x-selfman: { temporary: [/var/lib] } }`;
     await deployFiles(bed.first, 'bank', { 'compose.yaml': compose });
     await sql(
       bed.first,
