@@ -228,3 +228,19 @@ test('TOKEN-3: the ingress serves only tokens, while the policy says so, and lim
   await setPolicy('{}');
   await vi.waitFor(async () => expect(await statusOf(token)).toBe('closed'), wait);
 });
+
+test('the role read sees that a program has failed, but not what it has printed', async () => {
+  const project = writeSite('loud');
+  const file = 'release: "echo hush | base64; exit 3"\nservices: { web: { command: sleep 600 } }';
+  writeFileSync(join(folder, project, 'selfman.yaml'), file);
+  expect(await asAdmin(`deploy ${project}`)).toMatchObject({ code: 1 });
+
+  const added = await asAdmin('user add ann --role read');
+  const { username, password } = new URL(/rediss:\S+/.exec(added.out)[0]);
+  const reader = { ...admin, user: username, password };
+  const textFor = async (login) => (await send(login, 'GET', '/apps')).text();
+
+  expect(await textFor(admin)).toContain('exit code 3, aHVzaAo=');
+  expect(await textFor(reader)).toContain('exit code 3.');
+  expect(await textFor(reader)).not.toContain('aHVzaAo=');
+});
