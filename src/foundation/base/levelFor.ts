@@ -130,4 +130,6 @@ export const levelFor = {
 
   /** The settings and migrations of safe defaults. An older peer would ignore them, and expose what they protect. */
   safeDefaults: 16,
+  /** `transact` writes nothing if one of its changes fails. */
+  successChecks: 16,
 } as const;

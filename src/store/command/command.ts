@@ -99,6 +99,8 @@ export const simpleRows = {
   awaitLongKey: query(161, { key }, { key: 'read' }, { isBrief: true, level: levelFor.longKeys }),
   /** Answers `ok`. A transaction that contains it has a conflict once the log of the key's cell has reached the time. */
   checkTime: query(169, { key, beforeMs: f64 }, { key: 'read' }, { isBrief: true, level: levelFor.fieldExpiries }),
+  /** Answers `ok`. A transaction that contains it has no effect, and answers the `error`, if a change of the key fails. */
+  checkSuccess: query(170, { key }, { key: 'read' }, { isBrief: true, level: levelFor.successChecks }),
   /**
    * Answers `integer`: the number of keys in the cell, including expired ones that are not removed yet. It ignores
    * undecided transactions.

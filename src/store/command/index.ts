@@ -135,6 +135,7 @@ export {
   streamRecordOf,
   streamRowPrefixes,
 } from './streams/streamRecords.ts';
+export { hasSuccessChecks, withSuccessChecks } from './successChecks.ts';
 export { areWithin, coordinatorOf, type TransactionName, twoPhaseId, within } from './transactionName.ts';
 export {
   barOf,

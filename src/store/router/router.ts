@@ -1,4 +1,4 @@
-import { type Bytes, encode, must, parse, unreachable } from '../../foundation/base/index.ts';
+import { type Bytes, encode, levelFor, must, parse, unreachable } from '../../foundation/base/index.ts';
 import { type Context, component } from '../../foundation/component/index.ts';
 import { Membership, PeerVersions } from '../../foundation/membership/index.ts';
 import type { Address, World } from '../../foundation/world/index.ts';
@@ -13,6 +13,7 @@ import {
   type OperationResult,
   type RequestMessage,
   rangeOf,
+  withSuccessChecks,
 } from '../command/index.ts';
 import type { ScriptRunner } from '../state/index.ts';
 import { refuseCommand, refusePart } from './commandSize.ts';
@@ -103,6 +104,7 @@ class RouterImpl {
   readonly #sessionOpener: SessionOpener;
   readonly #transactions: Transactions;
   readonly #own: InternalCalls;
+  readonly #versions = new PeerVersions();
   #waiting = 0;
   #waitingBytes = 0;
   #isTicking = false;
@@ -133,7 +135,7 @@ class RouterImpl {
     });
 
     const after = (delayMs: number, run: () => void): void => void world.timer.after(delayMs, context.ref(run));
-    const versions = new PeerVersions();
+    const versions = this.#versions;
     context.requires.membership.on.hint((fact) => versions.learn(fact));
     this.#lockRetries = new LockRetries(this.#requestBatch, after, versions);
     this.#callTimeouts = new CallTimeouts({
@@ -160,7 +162,9 @@ class RouterImpl {
       atTurnEnd,
       note: (text) => world.log.note('warn', 'store', text),
     });
-    context.provides.access.on.call((call) => this.#onCall(call));
+    context.provides.access.on.call((call) =>
+      this.#onCall(call.commit === undefined ? call : this.#allOrNothing(call)),
+    );
     context.provides.access.on.cells(({ reply }) => reply.tell(this.#routes.cells));
 
     context.requires.membership.on.hint(({ topic, version, bytes }) => {
@@ -195,6 +199,13 @@ class RouterImpl {
         after(0, () => this.#ask({ kind: 'border', at }, this.#world.clock.monotonicMs() + borderPatienceMs, done)),
       transact: (pending) => this.#transactions.begin(pending, (reply) => this.#reply(pending, reply)),
     });
+  }
+
+  /** TX-32. Older peers could not decode the checks. */
+  #allOrNothing(call: Call): Call {
+    const checked = this.#versions.level < levelFor.successChecks ? call.command : withSuccessChecks(call.command);
+
+    return checked === call.command ? call : { ...call, command: checked, encoded: undefined };
   }
 
   #onCall(call: Call): void {

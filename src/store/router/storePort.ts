@@ -71,7 +71,8 @@ export interface Call {
   readonly isAcknowledged?: boolean | undefined;
   /**
    * How a transaction over several cells is decided: by its votes, so that any peer can finish it (default), or by
-   * two-phase commit, which only this peer can finish.
+   * two-phase commit, which only this peer can finish. With either one, a change that fails undoes the whole
+   * transaction. Without, the other commands take effect, as in `MULTI`.
    */
   readonly commit?: CommitWay | undefined;
 }

@@ -142,8 +142,8 @@ export class Transaction<K, V> {
 
   /**
    * Adds to the integer value of a key without reading it. So it does not conflict with other increments, unless this
-   * transaction reads the key as well. If the key does not hold an integer, the transaction returns an error, but all
-   * its other writes take effect.
+   * transaction reads the key as well. If the key does not hold an integer, the transaction returns an error, and
+   * writes nothing.
    */
   increment(key: K, by: Integer = 1): void {
     const misuse = checkSum(by);
@@ -153,7 +153,7 @@ export class Transaction<K, V> {
 
   /**
    * Adds a member to a set without reading it. So it does not conflict with other changes of the set. If the key holds
-   * another type, the transaction returns the error `wrongType`, but all its other writes take effect.
+   * another type, the transaction returns the error `wrongType`, and writes nothing.
    */
   add(key: K, member: V): void {
     const encoded = checkKey(this.#codecs.keys.encode(key));

@@ -73,7 +73,7 @@ async function tryOnce<K, V, T>(
   { bridge, ...codecs }: Codecs<K, V>,
   body: Body<K, V, T>,
   locks: EagerLocks | undefined,
-  { commit }: Pick<TransactOptions, 'commit'>,
+  { commit = 'votes' }: Pick<TransactOptions, 'commit'>,
 ): Promise<'again' | Result<T, StoreError>> {
   const calls = new TransactionScope(bridge);
   const tx = new Transaction({ bridge, ...codecs }, calls, locks);
@@ -161,7 +161,7 @@ async function settle(bridge: Bridge, reply: Reply): Promise<AttemptResult> {
 
 function verdictOn(answer: Answer): AttemptResult {
   if (answer.kind === 'executed') {
-    // An increment or a change of a set failed because its key holds another type. The other writes took effect.
+    // While a system has peers of version 0.7.0, a change can fail alone.
     const failed = answer.answers.find((one) => one.kind === 'error');
     return failed?.kind === 'error' ? invalid(failed.problem, failed.text) : 'committed';
   }

@@ -1,6 +1,7 @@
 import { assert, type Range } from '../../../foundation/base/index.ts';
 import {
   type Answer,
+  hasSuccessChecks,
   type OperationId,
   type SimpleAnswer,
   type TransactionName,
@@ -16,11 +17,13 @@ import type { TwoPhase } from './twoPhase.ts';
 
 type Voted = Answer & { readonly kind: 'voted' };
 
-/** The result of one attempt. After `busy` and `refused` nothing was executed, and nothing will be. */
+/** The result of one attempt. After `busy`, `refused` and `failed` nothing was executed, and nothing will be. */
 export type CommitVerdict =
   | { readonly kind: 'committed'; readonly answers: readonly SimpleAnswer[]; readonly version: number }
   | { readonly kind: 'conflict' | 'busy' }
   | { readonly kind: 'refused'; readonly reason: string; readonly blockedBy?: Obstruction | undefined }
+  /** TX-32: a change would fail. */
+  | { readonly kind: 'failed'; readonly error: Answer }
   | { readonly kind: 'unknown'; readonly operation: OperationId };
 
 interface CommitOptions {
@@ -136,6 +139,8 @@ export class Commit {
     } else if (answer.kind === 'voted') {
       if (answer.vote === 'closed') this.#host.hear(answer.version);
       this.#failures.push({ kind: answer.vote === 'no' ? 'conflict' : 'busy' });
+    } else if (answer.kind === 'error' && answer.problem !== 'tooLarge' && hasSuccessChecks(this.#options.work)) {
+      this.#failures.push({ kind: 'failed', error: answer });
     } else if (answer.kind === 'error') {
       this.#failures.push({ kind: 'refused', reason: answer.text, blockedBy: 'apart' });
     } else this.#failures.push({ kind: 'refused', reason: 'a cell did not vote' });
@@ -219,7 +224,7 @@ export class Commit {
 
 /** Ranks the results: a failed check overrides all others, and any refusal overrides an unknown vote. */
 function rankOf({ kind }: CommitVerdict): number {
-  return ['conflict', 'busy', 'refused', 'unknown'].indexOf(kind);
+  return ['conflict', 'busy', 'failed', 'refused', 'unknown'].indexOf(kind);
 }
 
 /** Written values have the version of the transaction, not that of the vote. */

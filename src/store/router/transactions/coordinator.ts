@@ -124,6 +124,8 @@ export class Coordinator {
         return this.#onConflict(multiCellCommand);
       case 'busy':
         return this.#retry(multiCellCommand);
+      case 'failed':
+        return this.#answer(verdict.error);
       case 'refused':
         return this.#end(verdict);
       case 'unknown':

@@ -252,9 +252,9 @@ function commandsAt(tries: readonly CommitAttempt[], index: number): PlacedComma
 }
 
 function tell({ tries, hasSteps }: CommitGroup, verdict: CommitVerdict): void {
-  // The group was too large for a cell, but its transactions may not be: each is tried alone next.
-  const isTooMuch = tries.length > 1 && verdict.kind === 'refused' && verdict.blockedBy === 'apart';
-  const said: CommitVerdict = isTooMuch ? { kind: 'busy' } : verdict;
+  // The group was too large for a cell, or one of its transactions has failed: each is tried alone next.
+  const mayPassAlone = verdict.kind === 'failed' || (verdict.kind === 'refused' && verdict.blockedBy === 'apart');
+  const said: CommitVerdict = tries.length > 1 && mayPassAlone ? { kind: 'busy' } : verdict;
   let at = 0;
   tries.forEach(({ work, told }, i) => {
     const end = at + work.commands.length;

@@ -18,6 +18,7 @@ export type ReadCommand =
       | 'awaitLongNames'
       | 'awaitLongKey'
       | 'checkTime'
+      | 'checkSuccess'
       | 'fieldLifetimes'
       | 'readStored'
       | 'streamRead'
@@ -51,6 +52,7 @@ export function executeRead(data: StateData, command: ReadCommand): SimpleAnswer
     case 'awaitLongNames':
     case 'awaitLongKey':
     case 'checkTime':
+    case 'checkSuccess':
       return { kind: 'ok', version: 0 };
     case 'count':
     case 'countLowest':

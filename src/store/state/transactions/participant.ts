@@ -4,6 +4,7 @@ import {
   barOf,
   type CommandOf,
   footprintOfWork,
+  hasSuccessChecks,
   type Intended,
   type IntendedWrite,
   type SimpleAnswer,
@@ -27,7 +28,7 @@ import { sizeOfIntended } from './intents.ts';
 import { locksOf } from './locks.ts';
 import { holdersIn } from './reservationCommands.ts';
 import { RunChanges } from './runChanges.ts';
-import { checksHold } from './transaction.ts';
+import { checksHold, failureAmong } from './transaction.ts';
 
 const none: readonly never[] = [];
 const tooMuchIntended: Answer = {
@@ -79,6 +80,9 @@ function prepare(data: StateData, command: CommandOf<'prepare'>): Answer {
   if (trial === undefined || sizeOfIntended(trial) > intendedBytesMax) return tooMuchIntended;
   if (data.answerRoom.overflows > 0 && data.level >= levelFor.largeAnswers)
     return data.answerRoom.overflow('read less in a transaction over several cells. Nothing was changed'); // TX-29
+
+  const failure = hasSuccessChecks(command) ? failureAmong(command.commands, trial.answers) : undefined;
+  if (failure !== undefined) return failure;
 
   // Every field is named, here and where the outcome is delivered. Records are created for each vote, and spreading
   // costs ten times as much.

@@ -4,6 +4,7 @@ import {
   type Answer,
   type Command,
   footprintOf,
+  hasSuccessChecks,
   type SimpleAnswer,
   type SimpleCommand,
   type Work,
@@ -20,7 +21,35 @@ type Transaction = Command & { readonly kind: 'transaction' };
 export function executeTransaction(data: StateData, work: Transaction): Answer {
   if (!checksHold(data, work)) return { kind: 'conflict' };
   data.holders = holdersIn(work);
+
+  const failure = hasSuccessChecks(work) ? failureInTrial(data, work.commands) : undefined;
+  if (failure !== undefined) return failure;
+
   return { kind: 'executed', answers: executeAll(data, work.commands), version: data.version };
+}
+
+/** Tries only the changes of the checked keys, because the others cannot affect them. */
+function failureInTrial(data: StateData, commands: readonly SimpleCommand[]): SimpleAnswer | undefined {
+  const keys = checkedKeysIn(commands);
+  const changes = commands.filter((command) => changesAny(command, keys));
+
+  data.beginTrial();
+  const answers = changes.map((command) => executeWrite(data, command));
+  data.endTrial();
+
+  return answers.find(({ kind }) => kind === 'error');
+}
+
+/** TX-32: returns the first error among the answers to changes of keys that have a `checkSuccess`. */
+export function failureAmong(
+  commands: readonly SimpleCommand[],
+  answers: readonly SimpleAnswer[],
+): SimpleAnswer | undefined {
+  return answers.find(({ kind }, i) => kind === 'error' && changesAny(commands[i]!, checkedKeysIn(commands)));
+}
+
+function checkedKeysIn(commands: readonly SimpleCommand[]): ReadonlySet<Key> {
+  return new Set(commands.flatMap((command) => (command.kind === 'checkSuccess' ? command.key : [])));
 }
 
 const unreadKey: SimpleAnswer = {
