@@ -1,8 +1,9 @@
 import { expect, test } from 'vitest';
 import { answerOf, ask, put, servingSystem } from '../../test/fixtures/rigs/servingSystem.ts';
 import { bytesOfText } from '../foundation/base/index.ts';
+import { checkOptions } from '../peer/process/core/options.ts';
 import { beatMs } from '../store/cell/limits.ts';
-import type { SimulatedSystem } from './simulatedSystem.ts';
+import { SimulatedSystem } from './simulatedSystem.ts';
 
 const pauseMs = 3_000;
 
@@ -34,9 +35,16 @@ function oldReadsMs(subject: SimulatedSystem): number {
   return lastOldMs;
 }
 
-test('a paused leader reads old values until it hears from another member, but never with quorum reads', () => {
+test('with --reads lease, a paused leader reads old values until it hears from another member', () => {
   expect(oldReadsMs(servingSystem(1))).toBeLessThan(beatMs + 20);
-  expect(oldReadsMs(servingSystem(2))).toBe(0);
+});
+
+test.for([1, 2, 3])('by default a paused leader reads no old value (seed %i)', (seed) => {
+  const { reads } = checkOptions({ name: 'a', data: 'a' }).value;
+  const subject = new SimulatedSystem({ seed, peers: 3, reads });
+  subject.universe.runFor(4_000);
+
+  expect(oldReadsMs(subject)).toBe(0);
 });
 
 test('peers that all stall again and again keep their leaders, and still replace a dead one', () => {

@@ -60,7 +60,10 @@ export function peerOptions(): readonly Option[] {
       'store no data and only send requests, for short-lived programs; the peer leaves the system when it stops',
     ),
     count('--member-dead-ms <ms>', 'replace a member of a cell after it has been dead for this time'),
-    option('--reads <way>', 'how leaders confirm linearizable reads').choices(['lease', 'quorum']),
+    option(
+      '--reads <way>',
+      'how leaders confirm reads: lease is faster than the default quorum, and wrong if the machine is paused',
+    ).choices(['lease', 'quorum']),
     count('--split-bytes <bytes>', 'split a cell with more bytes of keys and values'),
     count('--split-commands <number>', 'split a cell that gets more commands per second'),
     count('--merge-bytes <bytes>', 'merge two neighbouring cells that have fewer bytes together'),

@@ -142,7 +142,7 @@ class CellHost {
       ...init.levels,
       publish: (fact) => context.requires.membership.emit.publish(fact),
     });
-    this.#pinnedSnapshots = new PinnedSnapshots(init.world, init.policy.reads === 'lease');
+    this.#pinnedSnapshots = new PinnedSnapshots(init.world);
     this.#neighbours = new LocalReplicas(this.#replicas);
     this.#heartbeatRounds = new HeartbeatRounds(init.world, this.#replicas, {
       self: init.self.id,

@@ -105,7 +105,10 @@ export interface PeerOptions {
   host?: string | undefined;
   /** Number of peers in this process. The first runs in this thread, each other one in its own. Default: 1. */
   seats?: number | undefined;
-  /** How leaders confirm linearizable reads: by their lease, or by asking a majority each time. Default: `lease`. */
+  /**
+   * How leaders confirm linearizable reads: by asking a majority, or by their lease. `lease` is faster, but can return
+   * an old value after a pause of the machine. Default: `quorum`.
+   */
   reads?: 'lease' | 'quorum' | undefined;
   /**
    * Time in milliseconds after which a dead member of a cell is replaced. This and the four options below hold until
@@ -160,7 +163,7 @@ const schema = z.strictObject({
     .int('use whole milliseconds')
     .min(memberDeadMsMin, `use at least ${memberDeadMsMin}`)
     .optional(),
-  reads: z.enum(['lease', 'quorum'], 'use lease or quorum').default('lease'),
+  reads: z.enum(['lease', 'quorum'], 'use lease or quorum').default('quorum'),
   splitBytes: z.number().int('use whole bytes').min(splitBytesMin, `use at least ${splitBytesMin}`).optional(),
   splitCommands: z.number().int('use a whole number').min(1, 'use at least 1').optional(),
   mergeBytes: z.number().int('use whole bytes').min(1, 'use at least 1').optional(),

@@ -49,7 +49,7 @@ export class Heartbeat {
    */
   ping(): Beat {
     const { leadership, election } = this.#host;
-    const wants = this.#context.policy.reads === 'lease' && leadership?.isLeading === true;
+    const wants = leadership?.isLeading === true;
     const isHeard = election?.mayHearMajority(this.#context.world.clock.monotonicMs()) === true;
     return this.#beat(wants && isHeard && leadership.stopSign === undefined);
   }

@@ -23,6 +23,8 @@ export interface Read {
 interface QuorumReadsHost {
   /** Asks the members whether this replica still leads. */
   confirm(round: number): void;
+  /** Called before the answer to a read that has waited. */
+  beforeAnswer(command: Bytes, from: ReadOrigin): void;
   /** The log time that an entry would get now. */
   logNowMs(): number;
   /** Advances log time. Returns the index of the entry that does it, or undefined if none can be proposed now. */
@@ -242,6 +244,7 @@ export class QuorumReads {
     if (answer === 'ask again') return;
 
     this.byQuorum++;
+    this.#host.beforeAnswer(read.command, read.from);
     this.#answer(read.from, state, [{ id: read.id, result: answer }]);
   }
 

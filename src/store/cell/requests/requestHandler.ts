@@ -87,6 +87,7 @@ export class RequestHandler implements ReadableReplica {
     this.quorumReads = new QuorumReads(context, cell, {
       confirm: (round) => this.#confirm(round),
       logNowMs: this.#logNowMs,
+      beforeAnswer: (command, from) => this.#announceIndex(command, from),
       moveTime: () => this.#moveTime(),
       grant: (request) => host.grant(request),
       watch: (id, command, from) => this.#watch(id, command, from),
@@ -254,8 +255,7 @@ export class RequestHandler implements ReadableReplica {
     if (!expectsToLead) return this.#redirectReads(message, address, leader);
 
     if (leadership !== undefined && this.#mayReadNow(leadership)) {
-      // The follower needs the chosen index before the answer, to reach the same state.
-      if (reads.length === 1 && bytesEqual(reads[0]!.command, readIndexCommand)) leadership.announceTo(address);
+      if (reads.length === 1) this.#announceIndex(reads[0]!.command, from);
       this.quorumReads.readNow(reads, from, this.#state, () => leadership.lease.isValid());
       this.#context.flushLater();
       return;
@@ -266,10 +266,15 @@ export class RequestHandler implements ReadableReplica {
     this.#context.flushLater();
   }
 
+  /** A follower needs the chosen index before the answer to its read index, to reach the same state. */
+  #announceIndex(command: Bytes, { address }: ReadOrigin): void {
+    if (bytesEqual(command, readIndexCommand)) this.#host.leadership?.announceTo(address);
+  }
+
   /** Answers a read under the lease, without a message; undefined if it has to be sent as one. */
   find(command: Get): Answer | undefined {
     const { leadership, isSealed } = this.#host;
-    if (leadership === undefined || isSealed || this.#context.policy.reads !== 'lease') return undefined;
+    if (leadership === undefined || isSealed || !this.#trustsLease) return undefined;
 
     const answer = this.#canRead(leadership) ? this.#state.find(command, this.#logNowMs) : undefined;
     // The state was read before this check: if the lease is valid now, it was valid then (CELL-6).
@@ -295,9 +300,14 @@ export class RequestHandler implements ReadableReplica {
     if (message !== undefined) this.#context.answer(from, message);
   }
 
+  /** A pause of the machine stops the clocks of a lease. That does no harm if no other member could take over. */
+  get #trustsLease(): boolean {
+    return this.#context.policy.reads === 'lease' || this.#acceptor.config.members.length === 1;
+  }
+
   /** Whether the leader may answer without asking others. */
   #mayReadNow(leadership: Leadership | undefined): boolean {
-    if (leadership === undefined || this.#context.policy.reads !== 'lease') return false;
+    if (leadership === undefined || !this.#trustsLease) return false;
     return this.#canRead(leadership) && leadership.lease.isValid();
   }
 

@@ -194,16 +194,13 @@ export class PinnedSnapshot {
 /** The pinned states of one peer: a limited number at a time, and unused ones are closed. */
 export class PinnedSnapshots {
   readonly #world: World;
-  readonly #needsLease: boolean;
   readonly #open = new Set<PinnedSnapshot>();
   /** By the id that the backup has chosen. */
   readonly #pauses = new Map<string, VotePause>();
   /** Requests that wait for transactions to be decided. Each one returns false to be called again. */
   #waiting: (() => boolean)[] = [];
 
-  /** `needsLease`: leaders here answer reads under a lease, so they also need it to pin. */
-  constructor(world: World, needsLease: boolean) {
-    this.#needsLease = needsLease;
+  constructor(world: World) {
     this.#world = world;
   }
 
@@ -288,8 +285,7 @@ export class PinnedSnapshots {
   /** Whether no other member can have led in between. */
   #ledOn(before: CellReport, after: CellReport): boolean {
     const isSame = after.epoch === before.epoch && after.ballot.n === before.ballot.n;
-    const isHeard = this.#needsLease ? after.hasLease : (after.survivesFailures ?? -1) >= 0;
-    return after.role === 'leader' && isSame && isHeard;
+    return after.role === 'leader' && isSame && after.hasLease;
   }
 
   #tidy(): void {
