@@ -178,5 +178,5 @@ export class UpdatedApp {
 function contentWith({ reference, digest }: ImageVersion) {
   const services = [{ ...taggedService('web', reference, digest), keep: '.', keeper: 'web' }];
 
-  return { services, jobs: [], prepare: '', files: '', bytes: 0, secrets: {} };
+  return { services, jobs: [], prepare: '', files: '', bytes: 0, secrets: {}, healthyMs: 0 };
 }
