@@ -65,9 +65,11 @@ export { isStepIn } from './containers/startOrder.ts';
 export { withUnchanged } from './containers/unchangedServices.ts';
 export {
   anonymousVolumeOf,
+  coveredFilesProblem,
   imageVolumeProblem,
   lostFolderProblem,
   renamedVolumeProblem,
+  volumesOf,
   withImageVolumes,
   withVolumeFolders,
 } from './containers/volumeFolders.ts';

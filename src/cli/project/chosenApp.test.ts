@@ -49,7 +49,7 @@ test('a context follows .dockerignore, and has no file with local values', async
 });
 
 test('mounted paths become volumes or files of the release', async () => {
-  write(web('volumes: ["./site:/a", "./site:/b:ro", "./data:/c", "./conf:/d:ro", "./new:/e", "./.env:/f"]'));
+  write(web('volumes: ["./site:/a", "./site:/b:ro", "./data:/c", "./conf:/d:ro", "./new:/e", "./.env:/f:ro"]'));
   write({
     '.gitignore': 'data\nconf\n*.log',
     'site/a': '',

@@ -162,6 +162,6 @@ function sourceText(source: ImageSource): string {
 
 function mountText(mount: Mount): string {
   if (mount.kind === 'volume')
-    return `volume ${mount.name}${mount.deployed ? ` with the files of ${mount.deployed.path}` : ''}`;
+    return `${mount.part ? `${mount.part.path} in ` : ''}volume ${mount.name}${mount.deployed ? ` with the files of ${mount.deployed.path}` : ''}`;
   return mount.kind === 'deployed' ? mount.deployed.path : mount.kind;
 }

@@ -68,7 +68,7 @@ export function withVolumeFolders(
     const [keeper = firstNameIn(group, folders), other] = new Set(users.map(keeperOf));
     if (other !== undefined)
       return failure(
-        `the volumes of ${keeper} and ${other} are kept apart, so no service can have both. Share a new volume, and fill it with selfman files`,
+        `the volumes of ${keeper} and ${other} are kept apart, so no service can have both. Add :ro to shared paths that are only read, or share a new volume, and fill it with selfman files`,
       );
 
     for (const service of group) keepers.set(service, keeper);
@@ -119,6 +119,27 @@ export function renamedVolumeProblem(
     const empty = onlyIn(services, live).find((mount) => mount.target === target);
     if (empty !== undefined)
       return `this release would leave the files of ${target} behind in the volume ${name}, and start with a new ${empty.name}. Keep the volume, or deploy with --leave-data and move them with selfman files`;
+  }
+
+  return undefined;
+}
+
+/** Returns why a release would hide files: it mounts a further volume within one that the service has written. */
+export function coveredFilesProblem(
+  services: readonly StoredService[],
+  live: readonly StoredService[],
+): string | undefined {
+  for (const { name, container } of services) {
+    const before = live.find((one) => one.name === name)?.container?.mounts ?? [];
+    const added = container?.mounts.filter(({ target }) => before.every((mount) => mount.target !== target)) ?? [];
+
+    for (const inner of added.filter((mount) => mount.kind === 'volume')) {
+      const outer = before
+        .filter((mount) => mount.kind === 'volume')
+        .find(({ target, isReadOnly }) => !isReadOnly && inner.target.startsWith(`${target}/`));
+      if (outer !== undefined && outer.name !== inner.name && inner.part?.isFile !== true)
+        return `this release would mount the volume ${inner.name} at ${inner.target}, and hide what ${name} has written there into ${outer.name}. Deploy with --leave-data, and move those files with selfman files`;
+    }
   }
 
   return undefined;

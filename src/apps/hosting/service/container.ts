@@ -57,6 +57,8 @@ export type Mount = { readonly target: string } & (
       readonly name: string;
       readonly isReadOnly: boolean;
       readonly deployed?: DeployedPath | undefined;
+      /** Only this file or folder within it is mounted. If `deployed` is a file, the volume has just that. */
+      readonly part?: { readonly path: string; readonly isFile: boolean } | undefined;
       /** It begins empty. */
       readonly skipsImage?: true | undefined;
     }

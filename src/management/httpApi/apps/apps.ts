@@ -283,6 +283,8 @@ export interface AppSetup {
   readonly takesSecrets?: true;
   /** The kind of its live or last release; `none` without one. Missing from older peers. */
   readonly format?: 'compose' | 'other' | 'none';
+  /** The names of the volumes in its releases. */
+  readonly volumes?: readonly string[];
   /** Its live release has a static site. */
   readonly hasSite?: boolean;
   /** The variables that have a value from the shell or from a file in its live release. */

@@ -6,9 +6,11 @@ import {
   conflictsIn,
   droppedByDeployment,
   isRollingOut,
+  keptReleasesOf,
   ownersOf,
   type Release,
   releaseOf,
+  volumesOf,
 } from '../../../apps/hosting/index.ts';
 import { kindOf } from '../../../apps/hosting/service/index.ts';
 import type { AppSetup, Remembered } from '../../../management/httpApi/index.ts';
@@ -45,6 +47,7 @@ export function setupOf(app: App, baseDomain: string | undefined, seal: SecretSe
     localVariables,
     variables: variableReportsOf(app, seal),
     format,
+    volumes: [...new Set(keptReleasesOf(app).flatMap((release) => release.services.flatMap(volumesOf)))],
     hasSite: services.some((service) => kindOf(service) === 'static'),
   };
 }

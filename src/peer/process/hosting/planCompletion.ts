@@ -3,6 +3,7 @@ import {
   type App,
   type AppPlan,
   type Container,
+  coveredFilesProblem,
   gatedSettingIn,
   hasRequestLimits,
   imageVolumeProblem,
@@ -71,6 +72,10 @@ export async function completePlan(completion: Completion): Promise<Result<AppPl
   const hasNetworks = plan.services.some(({ container }) => container?.apartFrom);
   if (hasNetworks && !(await reachesLevel(completion.root, levelFor.safeDefaults)))
     return failure('separate networks need the current version on all peers. Upgrade them first');
+
+  const mounts = plan.services.flatMap(({ container }) => container?.mounts ?? []);
+  if (mounts.some((mount) => 'part' in mount) && !(await reachesLevel(completion.root, levelFor.safeDefaults)))
+    return failure('writable files and nested paths need the current version on all peers. Upgrade them first');
 
   if (!needsContainerLevel(plan)) return checkedPlan(plan);
 
@@ -173,7 +178,9 @@ async function withFolders(
 
   const live = releases.find(({ number }) => number === known?.live)?.services ?? [];
   const problem =
-    releases.length === 0 ? lostFolderProblem(complete.value, folders) : renamedVolumeProblem(complete.value, live);
+    releases.length === 0
+      ? lostFolderProblem(complete.value, folders)
+      : (renamedVolumeProblem(complete.value, live) ?? coveredFilesProblem(complete.value, live));
 
   return problem === undefined ? complete : failure(problem);
 }

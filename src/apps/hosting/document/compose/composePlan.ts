@@ -103,14 +103,14 @@ function unsetWarning(
 
 function draftsOf(
   loaded: ComposeModel,
-  { project, setup: { remembered = {} } }: ComposeRequest,
+  { project, setup: { remembered = {}, volumes = [] } }: ComposeRequest,
   findings: Findings,
 ): readonly Draft[] {
   const { model, variablesOf } = loaded;
   checkKeys(model, topKeys, findings);
 
   const drafts = enabledServices(loaded, findings).map((one) =>
-    readService(one, { model, project, findings, remembered, variables: variablesOf(one.key) }),
+    readService(one, { model, project, findings, remembered, volumes, variables: variablesOf(one.key) }),
   );
   const dependencies = new Dependencies(drafts);
   for (const draft of drafts) dependencies.read(draft);

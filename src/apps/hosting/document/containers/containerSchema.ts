@@ -75,6 +75,7 @@ export const mountSchema = z.discriminatedUnion('kind', [
     isReadOnly: z.boolean(),
     deployed: deployed.optional(),
     skipsImage: flag,
+    part: z.object({ path: deployed.shape.path, isFile: z.boolean() }).optional(),
   }),
   z.object({ kind: z.literal('deployed'), target: mountTargetSchema, deployed, isReadOnly: z.boolean() }),
   z.object({

@@ -13,7 +13,7 @@ import {
   symlinkSync,
   writeFileSync,
 } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { engineMarks } from '../engineMarks.ts';
 import { FileTree, parentsOf, partsOf, syncPath, textOf } from '../fileTree.ts';
 import { type FileOwner, setOwner } from '../owners.ts';
@@ -46,10 +46,14 @@ export function placeDeployed(source: string | Buffer, target: string | Buffer, 
 
 /** Applies the changes between two releases to a volume. CONT-8: a file that the application has written stays. */
 export function followRelease({ source, target, owner, record, withdrawn }: Following): void {
-  const release = new FileTree(source);
+  const isOneFile = lstatSync(source).isFile();
+  const release = new FileTree(isOneFile ? dirname(source) : source);
+  const paths = isOneFile
+    ? [Buffer.from(basename(source)).toString('latin1')]
+    : Array.from(release.walk(), ([path]) => path);
   const volume = new FileTree(target);
   const before = new Map<string, string>(existsSync(record) ? JSON.parse(readFileSync(record, 'utf8')) : []);
-  const now = new Map(Array.from(release.walk(), ([path]) => [path, fingerprintOf(release, path)!]));
+  const now = new Map(paths.map((path) => [path, fingerprintOf(release, path)!]));
   const isReachable = (path: string): boolean =>
     parentsOf(path).every((one) => volume.find(one)?.entry.type === 'folder');
   const inDatabases = partsOfDatabases(volume, before, [...before.keys(), ...now.keys()]);

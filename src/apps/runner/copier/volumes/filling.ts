@@ -7,14 +7,18 @@ import { followRelease, placeDeployed } from './deployedFiles.ts';
 
 /**
  * `begin`: an empty volume gets the files of the image. `follow`: a volume gets the changes of a deployed folder.
- * `copy`: an instance gets its own copy of deployed files. `owner` is for the files that come from no image.
+ * `copy`: an instance gets its own copy of deployed files. `folder` and `file`: a path that a mount needs is made if it is
+ * missing. `owner` is for the files that come from no image.
  */
 export type Filling = { readonly target: string; readonly owner: FileOwner } & (
   | { readonly kind: 'begin'; readonly source: string | undefined }
   | { readonly kind: 'follow' | 'copy'; readonly source: string }
+  | { readonly kind: 'folder' | 'file'; readonly source?: undefined }
 );
 
 export function fill({ kind, source, target, owner }: Filling): void {
+  if (kind === 'folder') return makeFolder(target, owner);
+  if (kind === 'file') return makeFile(target, owner);
   if (kind === 'copy') {
     rmSync(target, { recursive: true, force: true });
     return copyDeployed(source, target, owner);
@@ -37,6 +41,24 @@ export function fill({ kind, source, target, owner }: Filling): void {
 /** No volume has a name that begins with a dot. */
 function besideVolume(volume: string, purpose: string): string {
   return join(dirname(volume), `.${purpose}-${basename(volume)}`);
+}
+
+function makeFolder(path: string, owner: FileOwner): void {
+  if (existsSync(path)) return;
+
+  makeFolder(dirname(path), owner);
+  mkdirSync(path);
+  setOwner(path, owner);
+  chmodSync(path, 0o755);
+}
+
+function makeFile(path: string, owner: FileOwner): void {
+  if (existsSync(path)) return;
+
+  makeFolder(dirname(path), owner);
+  writeFileSync(path, '', { flag: 'wx' });
+  setOwner(path, owner);
+  chmodSync(path, 0o644);
 }
 
 function makeVolume(target: string, owner: FileOwner): void {

@@ -1,5 +1,5 @@
 import { chmodSync, lchownSync, lstatSync, realpathSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { attempt, shellWord } from '../../../../foundation/base/index.ts';
 import type { Container, DeployedPath, Mount } from '../../../hosting/index.ts';
 import type { Filling } from '../../copier/index.ts';
@@ -46,6 +46,8 @@ export class Bundle {
   /** The work that must be done before the commands run. */
   readonly #fillings: Filling[] = [];
   readonly #commands: string[];
+  /** Its volumes and deployed paths, with their places on the host. */
+  readonly #places: { target: string; source: string; isFile: boolean; isReadOnly: boolean }[] = [];
   readonly #image: UnpackedImage;
   readonly #layers: LayerMounts;
 
@@ -82,7 +84,7 @@ export class Bundle {
     const program = [
       process.execPath,
       join(installCopier(machine.provided), 'volumes/main.js'),
-      JSON.stringify(this.#fillings),
+      JSON.stringify([...this.#fillings, ...this.#mountPoints]),
     ];
     const command = ['flock', places.kept?.target ?? places.own, ...program].map(shellWord).join(' ');
 
@@ -90,6 +92,19 @@ export class Bundle {
     const filling = [`mkdir ${stagedImage}`, this.#layers.readOnlyAt(stagedImage), `${line} < /dev/null`];
 
     return [...stageCommands, ...filling, ...this.#commands];
+  }
+
+  /** The runtime cannot create a mount point within a read-only mount. */
+  get #mountPoints(): readonly Filling[] {
+    return this.mounts.flatMap(({ destination, type }): Filling[] => {
+      const outers = this.#places.filter(({ target }) => destination.startsWith(`${target}/`));
+      const [outer] = outers.sort((a, b) => b.target.length - a.target.length);
+      const inner = this.#places.find(({ target }) => target === destination);
+      if (!outer?.isReadOnly || (inner === undefined && type !== 'tmpfs')) return [];
+
+      const target = join(outer.source, relative(outer.target, destination));
+      return [{ kind: inner?.isFile ? 'file' : 'folder', target, owner: [0, 0] }];
+    });
   }
 
   /** It holds secrets. */
@@ -147,8 +162,11 @@ export class Bundle {
     const copy = join(sources.home, name);
     this.#fillings.push({ kind: 'copy', source, target: copy, owner: ownerFor(sources) });
 
-    if (lstatSync(source).isDirectory()) this.#addFolder(sources.home, name, target, isReadOnly);
-    else this.addFile(copy, target, isReadOnly);
+    const isFile = !lstatSync(source).isDirectory();
+    this.#places.push({ target, source: copy, isFile, isReadOnly });
+
+    if (isFile) this.addFile(copy, target, isReadOnly);
+    else this.#addFolder(sources.home, name, target, isReadOnly);
   }
 
   #addVolume(mount: Mount & { kind: 'volume' }, sources: MountSources): void {
@@ -174,7 +192,15 @@ export class Bundle {
       });
     }
 
-    this.#addFolder(volumes, name, mount.target, mount.isReadOnly);
+    const { part, isReadOnly } = mount;
+    const path = join(name, part?.path ?? '');
+    const isFile = part?.isFile ?? false;
+    if (part !== undefined)
+      this.#fillings.push({ kind: isFile ? 'file' : 'folder', target: join(volumes, path), owner: ownerFor(sources) });
+    this.#places.push({ target: mount.target, source: join(volumes, path), isFile, isReadOnly });
+
+    if (isFile) this.#addKeptFile(volumes, path, mount.target, isReadOnly);
+    else this.#addFolder(volumes, path, mount.target, isReadOnly);
   }
 
   /** Returns the path at which a filling sees a file of the image. */
@@ -192,6 +218,23 @@ export class Bundle {
     const mount = `cd -P ${source} && [ "$(pwd -P)" = ${source} ] && mount -n --no-canonicalize ${bindOption(isReadOnly)} . ${staged}`;
 
     this.#commands.push(`mkdir ${staged}`, `(${mount}) || exit 1`);
+  }
+
+  /** The same for a file. The mount follows a link, so its result must be the very entry of the checked folder. */
+  #addKeptFile(parent: string, path: string, target: string, isReadOnly: boolean): void {
+    const staged = this.#stage(target);
+    const folder = shellWord(join(realpathSync(parent), dirname(path)));
+    const file = shellWord(`./${basename(path)}`);
+    const steps = [
+      `cd -P ${folder}`,
+      `[ "$(pwd -P)" = ${folder} ]`,
+      `mount -n --no-canonicalize ${bindOption(isReadOnly)} ${file} ${staged}`,
+      `[ -f ${staged} ]`,
+      `[ "$(stat -c %d:%i ${staged})" = "$(stat -c %d:%i ${file})" ]`,
+    ];
+    const problem = shellWord(`Error: ${path} is no plain file any more. Replace it with selfman files put`);
+
+    this.#commands.push(`: > ${staged}`, `(${steps.join(' && ')}) || { echo ${problem} >&2; exit 1; }`);
   }
 
   #stage(destination: string): string {

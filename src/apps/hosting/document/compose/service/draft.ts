@@ -14,6 +14,8 @@ export interface Surroundings {
   readonly findings: Findings;
   readonly variables: Variables;
   readonly remembered: Remembered;
+  /** The names of the volumes that the application has. */
+  readonly volumes: readonly string[];
 }
 
 /** A service while it is read. */

@@ -55,16 +55,21 @@ function readVolumes(list: Setting, draft: Draft): void {
 
 function addVolume({ setting, source, target, isReadOnly, skipsImage }: VolumeEntry, draft: Draft): void {
   const { model, findings, service } = draft;
-  // Replicas do not share an anonymous volume, so the writable layer of each can stand in for it.
-  if (source === '' && service.instances.max > 1 && !draft.container.isReadOnly) return;
+  const temporary = itemsOf(at(draft.definition, 'x-selfman', 'temporary')).map(textOf);
+  if (source === '' && temporary.includes(target) && !draft.container.isReadOnly) return;
+  if (source === '' && service.instances.max > 1)
+    refuse(
+      setting,
+      `Replicas cannot keep ${target}. If its files may be lost, add x-selfman: { temporary: [${target}] }.`,
+    );
 
   const declared = at(model, 'volumes', source);
   const external = at(declared, 'external');
   checkKeys(declared, declarationKeys, findings);
-  if (external && external.text !== 'false')
-    findings.note(
+  if (external && !/^(false|no?|off)$/i.test(external.text ?? '') && !draft.volumes.includes(source))
+    refuse(
       external,
-      `the volume ${source} belongs to this application, and begins without the data that Docker has`,
+      `The external volume ${source} does not exist here. Remove external to begin with an empty one, and fill that with selfman files put.`,
     );
 
   if (target.endsWith('/node_modules'))
