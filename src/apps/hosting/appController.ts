@@ -1,5 +1,6 @@
 import type { LoopAction } from '../../management/autopilot/index.ts';
 import { type Allowance, type App, countOf, isRollingOut, releaseOf, wantedOf } from './app.ts';
+import { withWrittenLayers } from './containers/writtenLayers.ts';
 import { withClaims } from './domains/claims.ts';
 import { ownersOf } from './domains/owners.ts';
 import { Durations } from './durations.ts';
@@ -223,7 +224,8 @@ export class AppController {
     const isEarly = (isNew && hosts.length < input.alive.size) || awaitsHome || isSilent(seen, input.alive);
     const isChanging = isRollingOut(app) || isSettling(app);
     const mayPlace = (input.mayPlace || isChanging || app !== before.app || app.sleep !== undefined) && !isEarly;
-    const placed = mayPlace ? place({ ...seen, app }) : seen.placed;
+    const chosen = mayPlace ? place({ ...seen, app }) : seen.placed;
+    const placed = isEarly ? chosen : withWrittenLayers({ ...seen, app }, chosen);
     if (input.mayRelieve && !isEarly) evictions.makeRoomFor({ app, placed });
 
     if (

@@ -23,6 +23,7 @@ export function hostReportOf(peer: Pick<HostReport, 'peer' | 'life' | 'isLeaving
     ...(containers && { containers }),
     ...(runner.appUse && { appUse: runner.appUse }),
     ...(runner.servedNames?.length && { servedNames: runner.servedNames }),
+    ...(runner.layers && { layers: runner.layers }),
     ...(runner.lacksRoot && { lacksRoot: true }),
     freeBytes,
     traffic,

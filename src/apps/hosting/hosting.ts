@@ -13,6 +13,7 @@ import { AppRecords, type Stored, type StoredApp } from './appRecords.ts';
 import { CalmWatch } from './calmWatch.ts';
 import type { StoreAccess } from './contact/storeAccess.ts';
 import { StoreContact } from './contact/storeContact.ts';
+import { leavingLayersOf } from './containers/layerOrder.ts';
 import { CrashRecorder } from './crashRecorder.ts';
 import type { DataMember } from './data/situation.ts';
 import { hostReportOf } from './hostReport.ts';
@@ -321,7 +322,16 @@ class HostingPeer {
       this.#report();
     } else if (runner.report.relay !== '') runner.follow({ assignments: [], routes: [] });
 
-    if (runner.report.instances.length === 0) this.#endLeaving();
+    if (this.#leaving !== undefined && runner.report.instances.length === 0 && !this.#hasLeavingLayers)
+      this.#endLeaving();
+  }
+
+  get #hasLeavingLayers(): boolean {
+    const hosts = this.#hosts();
+
+    return this.#placedApps.some(({ app, placed }) =>
+      leavingLayersOf(app, placed, hosts).some(({ peer }) => peer === this.#name),
+    );
   }
 
   /**

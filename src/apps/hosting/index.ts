@@ -45,6 +45,7 @@ export {
 export { dataPlaceOf, withImageDatabase } from './containers/imageDatabase.ts';
 export { postgresLoginScript, settingScript } from './containers/imageLogin.ts';
 export { holdersOfImage, inImageOrder, savedImagesOf, shortDigest, type WantedImage } from './containers/imageOrder.ts';
+export { type LayerOrder, leavingLayersOf } from './containers/layerOrder.ts';
 export {
   type LocalVariable,
   type LocalVariables,
@@ -184,6 +185,7 @@ export {
   type InstanceReport,
   type InstanceState,
   type Isolation,
+  type LayerReport,
   noPlacements,
   noRelease,
   type Placement,

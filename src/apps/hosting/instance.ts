@@ -42,6 +42,32 @@ export interface Run {
   readonly cancellation?: string;
 }
 
+/** The files that the only container of a service has written outside its volumes. */
+export interface WrittenLayer {
+  /** No other layer has ever had it. */
+  readonly name: string;
+  /** See `layerVersionOf`. */
+  readonly version: string;
+  /** The peer that has the files. */
+  readonly peer: string;
+  readonly transfer?: LayerTransfer;
+}
+
+export interface LayerTransfer {
+  readonly to: string;
+  readonly id: string;
+  /** No instance is placed on the peer of the layer any more. */
+  readonly isFinal?: true;
+}
+
+/** A transfer at its target. `copied`: all but the last changes. `taken`: everything, after the end of the container. */
+export interface LayerReport {
+  readonly name: string;
+  readonly transfer: string;
+  readonly state: 'copying' | 'copied' | 'taken' | 'failed';
+  readonly problem?: string | undefined;
+}
+
 /** The instances and runs of an application, as its record has them. */
 export interface AppPlacements {
   /** The number of the next instance. */
@@ -55,6 +81,8 @@ export interface AppPlacements {
   readonly usedBytes?: Readonly<Record<string, number>> | undefined;
   /** The same for the first minute of an instance. */
   readonly startBytes?: AppPlacements['usedBytes'];
+  /** By service. */
+  readonly layers?: Readonly<Record<string, WrittenLayer>> | undefined;
   /** The term of the manager that decided this. It never falls (HOST-1). */
   readonly term: number;
 }
@@ -217,6 +245,8 @@ export interface HostReport {
   readonly appUse?: Readonly<Record<string, AppUse>> | undefined;
   /** For applications that await their migration: the names that its ingress has served by their first label. */
   readonly servedNames?: readonly { readonly app: string; readonly names: readonly string[] }[] | undefined;
+  /** The written layers that it copies. Missing if it cannot keep or copy any. */
+  readonly layers?: readonly LayerReport[] | undefined;
   /** It does not run as root. */
   readonly lacksRoot?: true | undefined;
 }

@@ -11,6 +11,7 @@ import {
 } from './app.ts';
 import { postgresLoginScript } from './containers/imageLogin.ts';
 import { type WantedImage, wantedImagesOf } from './containers/imageOrder.ts';
+import { type LayerOrder, layerOrdersOf, layerUseOf } from './containers/layerOrder.ts';
 import { awaitedPortsIn, isStepIn, mayFailIn, reasonToWait } from './containers/startOrder.ts';
 import { type DataSpec, dataNameOf, dataSpecsOf, partsOfDataName, releasesWithData } from './data/dataOrder.ts';
 import { isOfflineIn, type RouteAccess, routeAccessOf } from './domains/access.ts';
@@ -107,6 +108,8 @@ export interface Assignment {
   readonly standing?: InstanceStanding;
   /** Others rely on its container to listen when it is ready: at one of these ports, or without any at some port. */
   readonly awaitedPorts?: readonly number[] | undefined;
+  /** CONT-14: the name of the written layer that its container continues. */
+  readonly layer?: string;
   /** Why it must not start yet. */
   readonly reasonToWait?: string | undefined;
   readonly keep?: StoredService['keep'];
@@ -176,6 +179,7 @@ export interface RunnerOrder {
   readonly recipients?: readonly Owner[];
   readonly endpoints?: readonly Endpoint[];
   readonly images?: readonly WantedImage[];
+  readonly layers?: readonly LayerOrder[];
   /** This peer has lost the store, so others will soon replace the instances that it stops. */
   readonly isCut?: boolean;
   /** This peer hands over its work, so the instances that stop may take longer for their open requests. */
@@ -211,6 +215,7 @@ export interface RunnerReport
     | 'appUse'
     | 'servedNames'
     | 'lacksRoot'
+    | 'layers'
   > {
   /** Where it serves applications; empty if it cannot, for the reason in `problem`. */
   readonly ingress: string;
@@ -264,7 +269,14 @@ export function orderFor(
 
       const reason = reasonToWait({ app, placed, hosts }, release, service);
       const standing = standingOf(one, app, placed, hosts);
-      return [{ ...assignmentOf(app, release, service, one.id), reasonToWait: reason, standing }];
+      return [
+        {
+          ...assignmentOf(app, release, service, one.id),
+          reasonToWait: reason,
+          standing,
+          ...layerUseOf(app, placed, one),
+        },
+      ];
     }),
     ...placed.runs.flatMap((run) => {
       const release = releaseOf(app, run.release);
@@ -287,10 +299,10 @@ export function orderFor(
   const data = apps.flatMap(({ app }) => dataSpecsOf(app).map((spec) => withAppState(spec, app, hosts)));
   const serving = withoutSleepingInstances(hosts, apps);
   const others = hostsByApp(serving.filter((host) => host.peer !== peer && host.relay !== ''));
-  const routes = apps.flatMap(({ app }) =>
-    withHome(withMoves(routesOf(app, others.get(app.name) ?? []), app, hosts), homeOf(app, hosts), peer),
+  const routes = apps.flatMap(({ app, placed }) =>
+    withHome(withMoves(routesOf(app, others.get(app.name) ?? []), { app, placed }, hosts), homeOf(app, hosts), peer),
   );
-  const endpoints = apps.flatMap(({ app }) => withMoves(endpointsOf(app, peer, serving), app, hosts));
+  const endpoints = apps.flatMap((one) => withMoves(endpointsOf(one.app, peer, serving), one, hosts));
   const images = wantedImagesOf(
     apps.map(({ app }) => app),
     peer,
@@ -300,8 +312,21 @@ export function orderFor(
   const failingData = apps.flatMap((one) => failingDataOf(one, hosts));
   const servers = apps.flatMap(({ app }) => serversOf(app));
   const previews = apps.filter(({ app }) => app.expiresMs !== undefined).map(({ app }) => app.name);
+  const layers = apps.flatMap(({ app, placed }) => layerOrdersOf(peer, app, placed, hosts));
 
-  return { assignments, standby, data, servers, failingData, routes, recipients, endpoints, images, previews };
+  return {
+    assignments,
+    ...(layers.length > 0 && { layers }),
+    standby,
+    data,
+    servers,
+    failingData,
+    routes,
+    recipients,
+    endpoints,
+    images,
+    previews,
+  };
 }
 
 function withHome(routes: readonly Route[], home: string | undefined, self: string): readonly Route[] {
@@ -348,15 +373,22 @@ function failingDataOf({ app, placed }: PlacedApp, hosts: readonly Host[]): read
     .map((one) => dataNameOf(app.name, keeperOf(one)));
 }
 
-/** While a peer hands over, marks the services whose instance must end before its successor starts. */
-function withMoves<T extends Route | Endpoint>(targets: readonly T[], app: App, hosts: readonly Host[]): readonly T[] {
+/** Marks the services whose instance ends before its successor starts, because its peer or its written layer moves. */
+function withMoves<T extends Route | Endpoint>(
+  targets: readonly T[],
+  { app, placed }: PlacedApp,
+  hosts: readonly Host[],
+): readonly T[] {
   // The clients of an update wait as long.
   if (isUncheckedUpdate(app)) return targets.map((target) => ({ ...target, isMoving: true }));
 
   const release = releaseOf(app, app.live);
-  if (release === undefined || app.isStopped || !hosts.some(({ isLeaving }) => isLeaving)) return targets;
+  if (release === undefined || app.isStopped) return targets;
 
-  const single = release.services.filter((service) => runsOnce(app, release, service)).map(({ name }) => name);
+  const hasLeavingPeer = hosts.some(({ isLeaving }) => isLeaving);
+  const isMoving = (service: StoredService): boolean =>
+    (hasLeavingPeer && runsOnce(app, release, service)) || placed.layers?.[service.name]?.transfer !== undefined;
+  const single = release.services.filter(isMoving).map(({ name }) => name);
   return targets.map((target) => (single.includes(target.service) ? { ...target, isMoving: true } : target));
 }
 

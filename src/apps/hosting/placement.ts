@@ -1,6 +1,7 @@
 import {
   type App,
   baseOf,
+  entryOf,
   isAsleep,
   isRollingOut,
   isSameIn,
@@ -97,6 +98,11 @@ export function place(snapshot: AppSnapshot): AppPlacements {
   }
 
   return plan.result();
+}
+
+/** Returns the peer that would get the only instance of a service. */
+export function bestPeerFor(snapshot: AppSnapshot, release: number, service: string): string | undefined {
+  return new PlacementPlan(snapshot).bestFor(partOf(snapshot, release, service), [])?.peer;
 }
 
 /** Returns the canary release, which has one instance of each service; 0 if there is none. */
@@ -230,6 +236,14 @@ class PlacementPlan {
     return [...this.#instances, ...placed.instances].find(isPartner)?.peer;
   }
 
+  /** CONT-14: returns where a service without an instance finds its written layer soonest. */
+  #peerOfLayer(service: string): string | undefined {
+    const { instances, layers = {} } = this.snapshot.placed;
+    const layer = instances.some((one) => one.service === service) ? undefined : entryOf(layers, service);
+
+    return layer?.transfer?.to ?? layer?.peer;
+  }
+
   #reportOf(id: string, peer: string): InstanceReport | undefined {
     const report = this.snapshot.hosts.find((host) => host.peer === peer);
     return report?.instances.find((one) => one.app === this.snapshot.app.name && one.id === id);
@@ -269,11 +283,13 @@ class PlacementPlan {
     const addedOn = (host: Host) => this.#added.filter((peer) => peer === host.peer);
     const others = [...this.#instances, ...this.snapshot.placed.instances].filter((one) => one.service !== name);
     const home = service && runsCode(service) ? (this.home ?? firstPeerOf(app, others)) : undefined;
+    const layerPeer = this.#peerOfLayer(name);
     const ranks = (host: Host): readonly number[] => [
       Number(hasFailed(name, release, host.peer)),
       Number(this.#copyOn(host, part) === 'none'),
       Number(this.isAvoided(part, host)),
       Number(this.#copyOn(host, part) !== 'primary'),
+      Number(host.peer !== layerPeer),
       sharing(host, ({ zone }) => zone !== '' && zone === host.zone),
       sharing(host, ({ machine }) => machine !== '' && machine === host.machine),
       beside.filter(({ peer }) => peer === host.peer).length,

@@ -5,7 +5,7 @@ import { isLoopback } from '../../foundation/base/index.ts';
 import { authenticator, growYoungHeapUnderLoad, keepTickShape } from '../../foundation/network/index.ts';
 import { shortDigest, type Throttling, type UsedService } from '../hosting/index.ts';
 import { DataTier } from './dataTier.ts';
-import { Containers, ImageJobs, Images, ServerContainers } from './drivers/index.ts';
+import { Containers, ImageJobs, Images, ServerContainers, WrittenLayers } from './drivers/index.ts';
 import { drainMsMax, Ingress, PeerLinks, RequestLog, TrustedProxies } from './ingress/index.ts';
 import { Workloads } from './instance/workloads.ts';
 import { isJob, type Job, Jobs } from './jobs.ts';
@@ -103,7 +103,7 @@ function scheduleReport(): void {
       throttled,
       appUse: clients.report,
       servedNames: ingress.servedNames.report,
-      ...(!isRoot && { lacksRoot: true }),
+      ...(isRoot ? { layers: layers.report } : { lacksRoot: true }),
     });
   });
 }
@@ -164,7 +164,12 @@ const containers = new Containers({
   openImage: (digest) => images.open(digest),
   onFault: (text) => send({ kind: 'fault', text }),
 });
-const workloads = new Workloads({ machine, storage: data.storage, containers, servicesFor });
+const layers = new WrittenLayers(join(settings.folder, 'written'), {
+  links: data.links,
+  openImage: (digest) => images.open(digest),
+  onChange: scheduleReport,
+});
+const workloads = new Workloads({ machine, storage: data.storage, containers, layers, servicesFor });
 const tasks: TaskList = new TaskList(folder, workloads);
 const servers: ServerContainers = new ServerContainers({
   machine,
@@ -291,6 +296,7 @@ function follow(order: PeerMessage, socket: Socket | undefined): void {
     proxies.follow(order.proxies ?? []);
     ingress.certificates.follow(order.certificates, order.challenges);
     if (order.images !== undefined) images.follow(order.images);
+    if (order.layers !== undefined) layers.follow(order.layers);
     if (order.failingData !== undefined) data.replaced.follow(order.failingData);
     if (order.servers !== undefined) servers.follow(order.servers);
     credential.follow(order);

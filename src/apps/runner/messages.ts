@@ -7,6 +7,7 @@ import type {
   Owner,
   RequestCounts,
   Route,
+  RunnerOrder,
   RunnerReport,
   Sleeper,
   WantedImage,
@@ -31,6 +32,7 @@ export interface TaskOrder extends TrustedPeers {
   readonly failingData?: readonly string[] | undefined;
   readonly endpoints?: readonly Endpoint[] | undefined;
   readonly images?: readonly WantedImage[];
+  readonly layers?: RunnerOrder['layers'];
   readonly sleepers?: readonly Sleeper[] | undefined;
   /** The peer has lost the store. */
   readonly isCut?: boolean | undefined;

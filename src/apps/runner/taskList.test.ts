@@ -4,6 +4,7 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, test } from 'vitest';
+import { WrittenLayers } from './drivers/index.ts';
 import type { Backend } from './ingress/backend.ts';
 import { Workloads } from './instance/workloads.ts';
 import { Machine } from './machine/machine.ts';
@@ -29,7 +30,8 @@ beforeEach(() => {
     tellServices = () => resolve(new Map());
   });
   const machine = new Machine({ data, folder: run, isSecured: false }, () => undefined);
-  tasks = new TaskList(run, new Workloads({ machine, servicesFor: () => services }));
+  const layers = new WrittenLayers(join(data, 'apps/written'), { links: { serve: () => undefined } });
+  tasks = new TaskList(run, new Workloads({ machine, layers, servicesFor: () => services }));
 });
 
 afterEach(async () => {

@@ -154,7 +154,14 @@ export class TaskList {
   /** Processes of a previous runner may still write until its guard has killed them. */
   async #clear(left: readonly string[]): Promise<void> {
     await this.#machine.isAlone;
-    for (const name of left) if (!this.#instances.has(name)) this.#logs.keep(name);
+    for (const name of left) if (!this.#instances.has(name)) this.#keep(name);
+    this.#workloads.layers.isSettled = true;
+  }
+
+  /** Removes the files of an ended instance or run, except its written layer and its log. */
+  #keep(name: string): void {
+    this.#workloads.layers.keep(join(this.#folder, name));
+    this.#logs.keep(name);
   }
 
   /** Runs a command of an operator. */
@@ -249,7 +256,7 @@ export class TaskList {
 
     this.#instances.delete(name);
     this.#stopping.delete(name);
-    this.#logs.keep(name);
+    this.#keep(name);
 
     // A run starts only once (HOST-2). An instance may have been requested again since it was stopped.
     if (instance instanceof Command) this.#wanted.delete(name);

@@ -6,7 +6,10 @@ type Instance = AppReport['instances'][number];
 
 /** DRAIN-2: yields what a peer still has to hand over. `before`: the system at the start of its drain. */
 export function* remainingOn(peer: string, before: SystemSnapshot, now: SystemSnapshot): Iterable<string> {
-  for (const { name, instances, runs } of now.apps) {
+  for (const { name, instances, runs, leavingLayers = [] } of now.apps) {
+    for (const { service, problem } of leavingLayers.filter((one) => one.peer === peer))
+      yield `the files of ${name}.${service} are being copied from ${peer}${problem === undefined ? '' : `: ${problem}`}`;
+
     for (const { id } of instances.filter((one) => one.peer === peer && one.state !== 'ended'))
       yield `the instance ${id} of ${name} still runs on ${peer}`;
 

@@ -11,6 +11,7 @@ export { makeProbeImage, runProbeContainer } from './container/probeContainer.ts
 export type { Runc } from './container/runc.ts';
 export { ServerContainers, type TrialJob } from './container/servers/serverContainers.ts';
 export { containerSupport } from './container/tools.ts';
+export { WrittenLayers } from './container/written/writtenLayers.ts';
 export { processDriver } from './process/processWorkload.ts';
 export { viewOfRelease } from './process/releaseView.ts';
 export { Site } from './site/site.ts';

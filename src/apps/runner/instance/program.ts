@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { Pool } from 'undici';
+import { attempt } from '../../../foundation/base/index.ts';
 import {
   type FailedCheck,
   type InstanceMemory,
@@ -101,6 +102,9 @@ export class Program extends Instance<InstanceTask> implements Backend {
   override follow(task: InstanceTask): void {
     super.follow(task);
     this.#standing = task.standing;
+
+    // A full disk must not end the runner. The next order tries again.
+    if (this.#group !== undefined) attempt(() => this.workloads.layers.use(this.#folder, this.task.layer));
   }
 
   get isEnding(): boolean {
@@ -309,6 +313,7 @@ export class Program extends Instance<InstanceTask> implements Backend {
       onWait(this.task.reasonToWait);
       await pause(linkPollMs);
     }
+    while (!this.isStopping && !this.workloads.layers.use(this.#folder, this.task.layer)) await pause(linkPollMs);
     if (this.isStopping) return '';
 
     const workload = await this.workloads.prepare(this.task, this.#folder);

@@ -1,4 +1,4 @@
-import { processDriver } from '../drivers/index.ts';
+import { processDriver, type WrittenLayers } from '../drivers/index.ts';
 import type { Machine } from '../machine/index.ts';
 import { type ReleaseFolders, releaseFoldersOn } from '../release/index.ts';
 import {
@@ -16,6 +16,7 @@ export interface WorkloadsInit {
   readonly machine: Machine;
   readonly storage: Storage;
   readonly containers: Driver<ContainerTask>;
+  readonly layers: WrittenLayers;
   /** Returns the local addresses of the services that a task uses, by their names. */
   servicesFor(task: WorkloadTask): Promise<WorkloadInit['services']>;
 }
@@ -24,12 +25,14 @@ export interface WorkloadsInit {
 export class Workloads {
   readonly machine: Machine;
   readonly releases: ReleaseFolders;
+  readonly layers: WrittenLayers;
   readonly #init: WorkloadsInit;
   readonly #processes: Driver<WorkloadTask>;
 
   constructor(init: WorkloadsInit) {
     this.machine = init.machine;
     this.releases = releaseFoldersOn(init.machine);
+    this.layers = init.layers;
     this.#init = init;
     this.#processes = processDriver(init.machine);
   }

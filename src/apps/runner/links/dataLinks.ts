@@ -59,7 +59,7 @@ export class DataLinks {
     return relay ? this.open({ peer, relay }, [purpose, id, term], options) : undefined;
   }
 
-  serve(purpose: 'tcp' | 'image', server: LinkServer): void {
+  serve(purpose: 'tcp' | 'image' | 'layer', server: LinkServer): void {
     this.#servers.set(purpose, server);
   }
 

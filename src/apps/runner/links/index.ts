@@ -17,6 +17,7 @@ export {
   tcpConnectionsMax,
   waitingStreamsMax,
 } from './limits.ts';
+export { chunksOf } from './linkChunks.ts';
 export { listen, tcpOptions } from './listening.ts';
 export type { PathOrder, SocketNote, StreamRequest } from './messages.ts';
 export { familyOf, isNetwork, listOfNetworks } from './networks.ts';

@@ -37,7 +37,7 @@ export interface InstanceTask
   extends RunnableTask,
     Pick<Assignment, 'service' | 'path' | 'protocol' | 'isOnce' | 'isStep' | 'reasonToWait' | 'mayFail'>,
     Pick<Assignment, 'check' | 'checkRules' | 'startMs' | 'firstStartMs' | 'awaitedPorts' | 'hasData' | 'standing'>,
-    Pick<Assignment, 'migrationMsMax'> {
+    Pick<Assignment, 'migrationMsMax' | 'layer'> {
   readonly kind: 'instance';
 }
 

@@ -178,6 +178,12 @@ export interface AppReport {
   readonly secrets: readonly string[];
   /** The addresses of its live release whose requests go to another application; missing: none. */
   readonly conflicts?: readonly { readonly address: string; readonly owner: string }[];
+  /** The services whose files outside volumes are being copied from a peer. */
+  readonly leavingLayers?: readonly {
+    readonly service: string;
+    readonly peer: string;
+    readonly problem?: string | undefined;
+  }[];
   /** Where the peers serve applications: `host:port`. */
   readonly ingresses: readonly { readonly peer: string; readonly address: string }[];
   readonly instances: readonly {

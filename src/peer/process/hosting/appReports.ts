@@ -20,6 +20,7 @@ import {
   type JobStatus,
   jobStatusesOf,
   keeperOf,
+  leavingLayersOf,
   localPortsOf,
   MemoryLedger,
   migrationIn,
@@ -75,6 +76,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
     const release = releaseOf(app, baseOf(app)) ?? releases.at(-1);
     const placed = placements.get(name) ?? noPlacements;
     const statuses = jobStatusesOf(app, placed);
+    const leavingLayers = leavingLayersOf(app, placed, hosts);
     const conflicts = conflictsIn(servedBy(app), name, recipients).map((one) => ({
       address: textOfAddress(one),
       owner: one.owner,
@@ -115,6 +117,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
       runs: placed.runs.map(runReportOf),
       secrets: Object.keys(secrets),
       ...(conflicts.length > 0 && { conflicts }),
+      ...(leavingLayers.length > 0 && { leavingLayers }),
       ingresses: hosts.map(({ peer, ingress }) => ({ peer, address: ingress })),
       instances: hosts.flatMap(({ peer, instances }) =>
         instances.flatMap(({ app: of, ...one }) => (of === name && one.service !== '' ? [{ peer, ...one }] : [])),

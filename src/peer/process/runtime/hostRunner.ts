@@ -239,6 +239,7 @@ export class HostRunner implements Runner {
       isCut,
       isLeaving,
       images,
+      layers: order.layers ?? [],
       ...this.#secured,
       proxies: this.#proxies,
       video: this.#video,

@@ -16,6 +16,8 @@ import type { RuntimeMount } from './runtimeSpec.ts';
  * empty: each container has its own mount namespace, whose mounts end with its processes (CONT-7).
  */
 const stage = '/run/selfman-container';
+/** The folder of a bundle within that of its instance. */
+export const bundleName = 'container';
 export const stagedRoot = `${stage}/rootfs`;
 /** The files of the image alone, from which volumes are filled. */
 const stagedImage = `${stage}/image`;
@@ -51,7 +53,7 @@ export class Bundle {
   readonly #image: UnpackedImage;
   readonly #layers: LayerMounts;
 
-  /** As with Docker, the writable layer outlasts a restart, but not its instance. */
+  /** As with Docker, the writable layer outlasts a restart. */
   constructor(folder: string, image: UnpackedImage) {
     this.folder = folder;
     this.#image = image;

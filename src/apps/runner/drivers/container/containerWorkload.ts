@@ -29,7 +29,7 @@ import type {
   WorkloadStart,
 } from '../../workload/index.ts';
 import { secretValuesOf } from '../../workload/index.ts';
-import { Bundle, stagedRoot } from './bundle.ts';
+import { Bundle, bundleName, stagedRoot } from './bundle.ts';
 import { runContainerChecks } from './containerChecks.ts';
 import { containerVariables, imageVariables, stopSignalOf, wordsOf } from './containerProcess.ts';
 import { userIn } from './imageFiles.ts';
@@ -91,7 +91,7 @@ export class ContainerWorkload implements Workload, Member, VolumeUser {
     this.#settings = task.container;
     this.#ports = new ContainerPorts(task.container, host.machine.changed);
 
-    this.#bundle = new Bundle(join(init.folder, 'container'), image);
+    this.#bundle = new Bundle(join(init.folder, bundleName), image);
     this.#hostsFile = this.#bundle.addText('/etc/hosts', '');
     this.#bundle.addText('/etc/hostname', `${this.#hostname}\n`);
     this.#bundle.addText('/etc/resolv.conf', resolverSettings(nameServerAddress, task.container));

@@ -6,7 +6,8 @@ import { containerRoot } from '../../machine/index.ts';
 const linksName = 'l';
 /** The newer system call takes at most 256 bytes for an option. */
 const mountOverlay = 'LIBMOUNT_FORCE_MOUNT2=always mount -n -t overlay overlay';
-/** With these features, which some kernels turn on by default, an upper folder is not fit to become a layer. */
+export const upperName = 'upper';
+/** With these features, which some kernels turn on by default, an upper folder can neither become a layer nor move. */
 const plainOptions = 'nodev,index=off,metacopy=off,redirect_dir=off';
 
 /** Writes the commands that mount the layers of an image. They run as root in `folder`, in a mount namespace of their own. */
@@ -19,7 +20,7 @@ export class LayerMounts {
 
   /** `layers`: their folders, the lowest first. */
   constructor(folder: string, layers: readonly string[]) {
-    this.upper = join(folder, 'upper');
+    this.upper = join(folder, upperName);
     this.#folder = folder;
     this.#links = layers.map((_layer, i) => `${linksName}/${i}`).reverse();
 
@@ -35,15 +36,15 @@ export class LayerMounts {
     return `${mountOverlay} -o ro,nodev,lowerdir=${this.#links.join(':')} ${target}`;
   }
 
-  /** Creates `upper`, unless it exists. With `becomesLayer` it holds whole files, and refers to no other folder. */
-  writableAt(target: string, { becomesLayer = false } = {}): string {
+  /** Creates `upper`, unless it exists. It holds whole files, and refers to no other folder. */
+  writableAt(target: string): string {
     mkdirSync(join(this.#folder, 'work'), { recursive: true });
     mkdirSync(this.upper, { recursive: true });
     lchownSync(this.upper, containerRoot, containerRoot);
     chmodSync(this.upper, 0o755);
-    if (this.#links.length === 0) return `mount -n --bind upper ${target}`;
+    if (this.#links.length === 0) return `mount -n --bind ${upperName} ${target}`;
 
-    const folders = `lowerdir=${this.#links.join(':')},upperdir=upper,workdir=work`;
-    return `${mountOverlay} -o ${becomesLayer ? plainOptions : 'nodev'},${folders} ${target}`;
+    const folders = `lowerdir=${this.#links.join(':')},upperdir=${upperName},workdir=work`;
+    return `${mountOverlay} -o ${plainOptions},${folders} ${target}`;
   }
 }

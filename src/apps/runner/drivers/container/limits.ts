@@ -55,3 +55,15 @@ export const closedSocketsMax = 8_192;
 export const tableRetryMs = 2_000;
 /** The pause between two reads of the open connections to a stopping container. */
 export const callerPollMs = 250;
+
+/** A written layer is copied again while its container serves, until a pass has less than this, or for so many passes. */
+export const layerRestBytes = 16 * 2 ** 20;
+export const layerPassesMax = 3;
+/** The list of its files: about two million. */
+export const layerListBytesMax = 256 * 2 ** 20;
+export const layerPollMs = 100;
+export const layerRetryMs = 2_000;
+/** Its peer first syncs a file system, or lists all files. */
+export const layerStalledMsMax = 120_000;
+/** A container starts without its layer when the last pass has failed for this long. */
+export const layerFinalMsMax = 60_000;

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { type Duplex, pipeline } from 'node:stream';
 import { Repository } from '../../../../../management/backup/repository/index.ts';
 import type { RepositoryOrder } from '../../../../hosting/index.ts';
-import type { DataLinks, RemoteRunner } from '../../../links/index.ts';
+import { chunksOf, type DataLinks, type RemoteRunner } from '../../../links/index.ts';
 import { errorTailBytesMax, spaceOf } from '../../../machine/index.ts';
 import { digestsIn, hexOf, type ImageStore } from './imageStore.ts';
 import { documentBytesMax, progressMs, reserveBytes, stalledMsMax } from './limits.ts';
@@ -80,25 +80,7 @@ export class ImageTransfer {
     const link = await this.#links.open(runner, ['image', ...path]);
     if (link === undefined) throw new Error(`${runner.peer} does not answer, or refuses`);
 
-    return chunksOf(link, bytesMax);
-  }
-}
-
-async function* chunksOf(link: Duplex, bytesMax: number): AsyncGenerator<Buffer> {
-  const timeout = setTimeout(() => link.destroy(new Error('the transfer has stalled')), stalledMsMax);
-  let bytes = 0;
-
-  try {
-    for await (const chunk of link) {
-      bytes += chunk.length;
-      if (bytes > bytesMax) throw new Error('a layer is larger than its manifest says');
-
-      timeout.refresh();
-      yield chunk;
-    }
-  } finally {
-    clearTimeout(timeout);
-    link.destroy();
+    return chunksOf(link, bytesMax, stalledMsMax);
   }
 }
 

@@ -33,7 +33,7 @@ export async function unpackLayer(
   mkdirSync(join(jailHomeOf(work), 'rootfs'));
 
   const words = ['raw', 'unpack', ...ownerOptions(), '--image', image, 'home/rootfs'];
-  await runInJail(work, 'umoci', words, [mounts.writableAt('home/rootfs', { becomesLayer: true })]);
+  await runInJail(work, 'umoci', words, [mounts.writableAt('home/rootfs')]);
 
   makePrivate(dirname(target));
   await publish(mounts.upper, target);
