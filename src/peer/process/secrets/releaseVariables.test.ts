@@ -106,7 +106,7 @@ test.each([
   ['environment: [A=$WORD]', 'WORD=other', []],
   ['environment: [WORD]', '', ['WORD']],
   [`environment: ["A=\${WORD:-}"]`, '', ['WORD']],
-  [`environment: ["A=\${WORD:-usual}"]`, '', []],
+  [`environment: ["A=\${WORD:-usual}"]`, '', ['WORD']],
   ['env_file: .env', 'OTHER=1', ['WORD']],
   ['env_file: .env', 'WORD=other', []],
   ['environment: [A=$EMPTY]', '', []],

@@ -41,14 +41,14 @@ export class VariableOrigins {
     return variables.length === 0 || text === undefined ? {} : { [localVariablesName]: text };
   }
 
-  /** Returns the variables with a value in the live release that would be empty or missing. */
+  /** Returns the variables with a value in the live release that would be empty, missing, or back at their default. */
   lostSince({ localVariables = [] }: AppSetup): readonly string[] {
     const isLost = (name: string, wasOfEnvFile: boolean): boolean => {
       const uses = this.#uses.get(name) ?? [];
       const isStillGiven = this.#drafts.some(({ environment }) => environment.get(name)?.text);
       if (wasOfEnvFile && !isStillGiven) return true;
 
-      return uses.every(({ hasValue }) => !hasValue) && uses.some(({ hasFallback }) => !hasFallback);
+      return uses.length > 0 && uses.every(({ hasValue }) => !hasValue);
     };
 
     return localVariables.filter(({ name, isOfEnvFile }) => isLost(name, isOfEnvFile)).map(({ name }) => name);
