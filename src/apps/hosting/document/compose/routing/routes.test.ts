@@ -337,11 +337,12 @@ test('a name gets its port from the labels, and the variable of a site its name 
   expect(notes.join()).not.toContain('gets no requests');
 });
 
-test('a proxy with its own TLS can have a name for a plain port, and a path below its name gets a warning', () => {
+test('a proxy with its own TLS can have a name for a plain port, and a path below its name is refused', () => {
   const services = 'a: { image: caddy, ports: ["80:80", "443:443"] }, b: { image: b, expose: [90] }';
 
   expect(routesOf(services, ['x.test', 'ui.test:81'])).toEqual(['x.test/ a:443', 'ui.test/ a:81']);
-  expect(read(services, ['x.test', 'b=x.test/b']).notes.join()).toContain('HTTPS for x.test/b goes to a');
+  expect(() => planOf(services, ['x.test', 'b=x.test/b'])).toThrow('--domain a=x.test:PORT');
+  expect(routesOf(services, ['a=x.test:80', 'b=x.test/b'])).toEqual(['x.test/ a:80', 'x.test/b b:90']);
 });
 
 test('a proxy without its Docker socket gets no requests, and leaves its ports to the ingress', () => {

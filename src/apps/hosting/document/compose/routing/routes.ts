@@ -46,7 +46,7 @@ export function routeRequests(
     noteOtherPorts(draft);
   }
 
-  for (const draft of drafts) warnOfUnreadPaths(draft, drafts);
+  for (const draft of drafts) checkUnreadPaths(draft, drafts);
   for (const draft of drafts) if (isBlindProxy(draft, drafts)) closeBlindProxy(draft);
 
   return { domains: domains.value, baseDomain };
@@ -63,14 +63,15 @@ function withLabelledPort(option: DomainOption, drafts: readonly Draft[], main: 
   return { ...option, port: addresses.find((one) => isSameAddress(one, option))?.port };
 }
 
-function warnOfUnreadPaths({ service, container, definition, findings }: Draft, drafts: readonly Draft[]): void {
+/** The ingress cannot read the path of a request whose TLS it passes on. */
+function checkUnreadPaths({ service, container, definition, findings }: Draft, drafts: readonly Draft[]): void {
   if (container.tlsPort === undefined) return;
 
   const addresses = addressesIn({ services: drafts.map((one) => one.service) });
   for (const { domain, path } of addresses.filter((one) => one.path !== '/' && service.domains.includes(one.domain)))
-    findings.note(
+    findings.report(
       definition,
-      `warning: HTTPS for ${domain}${path} goes to ${service.name} too, because the ingress cannot read its path`,
+      `HTTPS for ${domain}${path} would go to ${service.name}, which ends TLS itself. Name its plain port: --domain ${service.name}=${domain}:PORT`,
     );
 }
 
