@@ -417,3 +417,39 @@ secrets:
   expect(() => read(text, files)).toThrow('api_key has no value. Set it in .env, or with selfman secrets set.');
   expect(() => read(web('build: { secrets: [other] }'), files)).toThrow('other is not defined');
 });
+
+test('a misspelled x-selfman is refused, because its password would be lost', () => {
+  expect(() => read(web('x-self-man: { basic_auth: { a: { secret: B } } }'))).toThrow('Write x-selfman');
+});
+
+test('a label guards a service from a label_file too', () => {
+  const text = web('label_file: web.labels, x-selfman: { domains: example.org }');
+  const rule = 'traefik.http.routers.a.rule=Host(`example.org`)';
+  const guarded = `${rule}\ntraefik.http.routers.a.middlewares=login@file`;
+
+  expect(() => read(text, { 'web.labels': guarded })).toThrow('web would be open to everyone');
+  expect(read(text, { 'web.labels': rule }).first.domains).toEqual(['example.org']);
+});
+
+test('an image that is meant to be local is not pulled', () => {
+  const built = read(web('pull_policy: never, build: .'), { Dockerfile: 'FROM scratch' });
+
+  expect(() => read(web('pull_policy: never'))).toThrow('remove pull_policy');
+  expect(built.first.container!.source.kind).toBe('build');
+  expect(read(web('pull_policy: always')).first.container!.source.kind).toBe('registry');
+});
+
+const withNetworkOption = (option: string): string =>
+  `${web('ports: ["81:80", "0.0.0.0:82:90"]')}networks: { default: { driver_opts: { com.docker.network.${option} } } }`;
+
+test('a network that binds ports to one address keeps them closed', () => {
+  const { first } = read(withNetworkOption('bridge.host_binding_ipv4: 127.0.0.1'));
+
+  expect(first.publicPorts).toMatchObject([{ published: 82 }]);
+});
+
+test('an option that protects a network is refused, and another one is ignored', () => {
+  expect(() => read(withNetworkOption('bridge.enable_icc: "false"'))).toThrow('a network of its own');
+  expect(() => read(withNetworkOption('bridge.enable_ip_masquerade: 0'))).toThrow('internal: true');
+  expect(read(withNetworkOption('driver.mtu: 1400')).notes.join()).toContain('mtu is ignored');
+});

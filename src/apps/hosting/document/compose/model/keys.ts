@@ -35,7 +35,7 @@ export function checkKeys(group: Setting | undefined, keys: Keys, findings: Find
     const { key } = setting;
     const isIn = (list: string): boolean => list.split(/\s+/).includes(key);
     if (key !== 'x-selfman' && /^x-self.?man.?$/i.test(key))
-      findings.note(setting, `${key} is ignored, unlike x-selfman`);
+      findings.report(setting, `The settings in ${key} would have no effect. Write x-selfman.`);
     if (isIn(honoured) || key.startsWith('x-')) continue;
 
     const [reason] = Object.entries(refused).find(([, list]) => isIn(list)) ?? [];

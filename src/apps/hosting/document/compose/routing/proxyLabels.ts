@@ -37,8 +37,8 @@ export function proxyLabelsOf(draft: Draft): ProxyLabels | undefined {
   return labels && draft.isForEveryone ? { ...labels, guard: undefined, users: undefined } : labels;
 }
 
-function allLabelsOf({ definition, environment, model }: Draft): ProxyLabels | undefined {
-  const written = labelsIn(definition);
+function allLabelsOf({ definition, environment, fileLabels, model }: Draft): ProxyLabels | undefined {
+  const written = new Map([...fileLabels, ...labelsIn(definition)]);
   const labels = inLowerCase(written);
   const valuesOf = (pattern: RegExp): string[] =>
     [...labels].flatMap(([name, value]) => (pattern.test(name) ? value : []));
@@ -48,7 +48,7 @@ function allLabelsOf({ definition, environment, model }: Draft): ProxyLabels | u
   const hosts = wordsIn([...argumentsIn(rules, 'Host'), ...valuesOf(/^caddy(_\d+)?$/), ...variable('VIRTUAL_HOST')]);
 
   const services = hosts.length + rules.length === 0 ? [definition] : membersOf(at(model, 'services'));
-  const ofProject = inLowerCase(services.flatMap((service) => [...labelsIn(service)]));
+  const ofProject = inLowerCase([...fileLabels, ...services.flatMap((service) => [...labelsIn(service)])]);
   const { users, rest = labels } = loginInLabels(written, labels, ofProject) ?? {};
 
   const guard =

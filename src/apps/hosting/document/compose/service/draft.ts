@@ -28,6 +28,8 @@ export interface Draft extends Surroundings {
   readonly templates: Templates;
   /** Its variables with their values, also those of `env_file`. */
   readonly environment: Map<string, Setting>;
+  /** The labels of its `label_file`. */
+  readonly fileLabels: Map<string, string>;
   readonly ports: PortMapping[];
   /** They become mounts when it is known which services write to them. */
   readonly binds: Bind[];

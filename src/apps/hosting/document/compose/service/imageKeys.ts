@@ -35,6 +35,18 @@ export function readImageSource(draft: Draft): void {
   container.source = { ...source, path };
 }
 
+/** An image that is meant to be local must not come from a registry, where its name may belong to a stranger. */
+export function checkPullPolicy({ definition, container: { source } }: Draft): void {
+  const policy = at(definition, 'pull_policy');
+  const isPulledByName = source.kind === 'registry' && source.reference !== '' && !source.reference.includes('@');
+
+  if (isPulledByName && (policy?.text === 'never' || policy?.text === 'build'))
+    refuse(
+      policy,
+      `The peers have no local images, and would pull ${source.reference}. Add build, write image: oci-archive:FILE, or remove pull_policy to pull it.`,
+    );
+}
+
 /** Finds the build of another service that gives its image the name that this one uses. */
 function sharedBuildOf({ definition, model, variables }: Draft): Setting | undefined {
   const nameOf = (service: Setting): string =>

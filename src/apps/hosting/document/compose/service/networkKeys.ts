@@ -1,3 +1,4 @@
+import { entryOf } from '../../../index.ts';
 import { containerSchema, hostNameSchema } from '../../containers/containerSchema.ts';
 import { entriesMax, resolverEntriesMax } from '../../limits.ts';
 import { checkKeys, type Keys } from '../model/keys.ts';
@@ -13,11 +14,18 @@ const attachmentKeys: Keys = {
   },
 };
 const declarationKeys: Keys = {
-  honoured: 'name internal',
-  ignored: 'attachable driver_opts enable_ipv4 enable_ipv6 external ipam labels',
+  honoured: 'name internal driver_opts',
+  ignored: 'attachable enable_ipv4 enable_ipv6 external ipam labels',
   refused: {
     'a container cannot join a network of its host': 'driver',
   },
+};
+
+const bindingOption = 'com.docker.network.bridge.host_binding_ipv4';
+/** The options of a network that protect it if they are off, each with the way to get that protection here. */
+const protectingOptions: Readonly<Record<string, string>> = {
+  'com.docker.network.bridge.enable_icc': 'To keep services apart, give each a network of its own',
+  'com.docker.network.bridge.enable_ip_masquerade': 'To close the way out, write internal: true',
 };
 
 /** The keys that give a service further host names, and that set how it finds those of others. */
@@ -53,6 +61,22 @@ export function addAlias({ service }: Draft, setting: Setting, alias: string): v
 
 export function checkNetwork(name: string, { model, findings }: Draft): void {
   checkKeys(at(model, 'networks', name), declarationKeys, findings);
+
+  for (const option of membersOf(at(model, 'networks', name, 'driver_opts'))) {
+    const { key, text = '' } = option;
+    const advice = entryOf(protectingOptions, key);
+
+    if (advice !== undefined && /^(0|f|false)$/i.test(text))
+      findings.report(option, `${key} cannot be turned off. Remove it. ${advice}.`);
+    else if (key !== bindingOption) findings.note(option, `${key} is ignored`);
+  }
+}
+
+/** Returns the addresses to which the networks of a service bind its ports that name none. */
+export function bindingAddressesOf(draft: Draft): readonly string[] {
+  return networkKeysOf(draft).flatMap(
+    (name) => at(draft.model, 'networks', name, 'driver_opts', bindingOption)?.text ?? [],
+  );
 }
 
 /** Returns the keys of the networks of a service. */

@@ -8,6 +8,7 @@ import { isOfEnvironment } from '../model/localFiles.ts';
 import { at, type Setting } from '../model/setting.ts';
 import { invalid, itemsOf, textOf } from '../model/values.ts';
 import type { Draft, PortMapping, ReadKey } from './draft.ts';
+import { bindingAddressesOf } from './networkKeys.ts';
 
 const advice = 'Write PUBLIC:INNER, such as "8080:80".';
 const shortPattern = /^(?:(?:(.*):)?([\d-]*):)?([\d-]+)(?:\/(\w+))?$/;
@@ -29,7 +30,7 @@ function readPorts(settings: readonly Setting[], draft: Draft): void {
 /** Returns the number of its ports. */
 function readPort(setting: Setting, draft: Draft): number {
   const parts = partsOf(setting, draft);
-  const mappings = mappingsOf(setting, parts);
+  const mappings = mappingsOf(setting, parts, draft);
 
   if (isUdp(setting, parts[3])) addUdpPorts(setting, mappings, draft);
   else draft.ports.push(...mappings);
@@ -83,6 +84,7 @@ function partsOf(setting: Setting, { findings }: Draft): readonly (string | unde
 function mappingsOf(
   setting: Setting,
   [host = '', outer = '', inner = '']: ReturnType<typeof partsOf>,
+  draft: Draft,
 ): readonly PortMapping[] {
   const address = host.replace(/^\[(.*)\]$/, '$1');
   if (address !== '' && isIP(address) === 0) invalid(setting, advice);
@@ -93,11 +95,14 @@ function mappingsOf(
   if (published && targets.count > 1 && published.count !== targets.count)
     invalid(setting, 'Use ranges of the same length.');
 
+  const addresses = address === '' ? bindingAddressesOf(draft) : [address];
+  const isRestricted = addresses.some((one) => !['', '0.0.0.0', '::'].includes(one));
+
   return Array.from({ length: targets.count }, (_, index) => ({
     setting,
     target: targets.first + index,
     published: published && published.first + index,
-    isRestricted: !['', '0.0.0.0', '::'].includes(address),
+    isRestricted,
     isOnDemand: opensOnDemand(targets.first, targets.count),
   }));
 }

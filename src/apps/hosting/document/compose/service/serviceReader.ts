@@ -6,7 +6,8 @@ import { at, type Setting } from '../model/setting.ts';
 import { normalisedName } from '../names.ts';
 import type { Draft, Surroundings } from './draft.ts';
 import { fileKeys } from './fileKeys.ts';
-import { readImageSource } from './imageKeys.ts';
+import { checkPullPolicy, readImageSource } from './imageKeys.ts';
+import { readLabelFiles } from './labelFiles.ts';
 import { addAlias, checkNetwork, networkKeys, readInternal } from './networkKeys.ts';
 import { readOwnKeys } from './ownKeys.ts';
 import { portKeys } from './portKeys.ts';
@@ -26,12 +27,13 @@ const readers = {
   ...volumeKeys,
   ...fileKeys,
   ...networkKeys,
+  label_file: readLabelFiles,
   'x-selfman': readOwnKeys,
 };
 
 const serviceKeys: Keys = {
   honoured: `${Object.keys(readers).join(' ')} image build depends_on links volumes_from labels profiles extends`,
-  ignored: `annotations attach blkio_config cpu_count cpu_percent cpu_shares develop domainname exclude_from_hc label_file
+  ignored: `annotations attach blkio_config cpu_count cpu_percent cpu_shares develop domainname exclude_from_hc
     logging mem_swappiness memswap_limit oom_kill_disable oom_score_adj pull_policy pull_refresh_after`,
   refused: {
     'it would give control of the host': 'use_api_socket',
@@ -52,6 +54,7 @@ export function readService(definition: Setting, surroundings: Surroundings): Dr
 
   checkKeys(definition, serviceKeys, findings);
   findings.attempt(() => readImageSource(draft));
+  findings.attempt(() => checkPullPolicy(draft));
   readKeys(definition, readers, draft);
   findings.each([definition.key, container.hostname ?? ''], (alias) => addAlias(draft, definition, alias));
   if (at(definition, 'networks') === undefined) checkNetwork('default', draft);
@@ -82,6 +85,7 @@ function newDraft(definition: Setting, surroundings: Surroundings): Draft {
     container,
     templates: new Templates(name),
     environment: new Map(),
+    fileLabels: new Map(),
     ports: [],
     binds: [],
   };
