@@ -2,7 +2,6 @@ import { existsSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import {
   composeFileNames,
-  literalValueNotes,
   planOfDockerfile,
   planProblemsOf,
   textLengthMax,
@@ -138,12 +137,10 @@ function ownAppIn(folder: string, givenName: string | undefined): DeployedApp {
   const hasFile = appFileIn(folder).isThere;
   const context = hasBuild(found) ? contextOf(folder) : { files: [], notes: [] };
 
-  const literalParts = [...file.services, ...file.jobs].filter(({ references }) => references === undefined);
   const notes = [
     ...(uncommitted > 0 ? [`${counted(uncommitted, 'file')} ${uncommitted === 1 ? 'is' : 'are'} not committed`] : []),
     ...secretFileNotes(folder, name, hasFile ? `, and list their names under secrets in ${source}` : ''),
     ...found.deadLinks.map((link) => `${link} is left out: it is a link that leads nowhere`),
-    ...literalParts.flatMap((part) => literalValueNotes(part, file.services)),
     ...packageAdviceFor(file, found.files),
     ...context.notes,
     ...found.warnings,

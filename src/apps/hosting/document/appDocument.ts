@@ -172,7 +172,8 @@ export class AppDocument {
     }
     const seen = new Set<string>();
     for (const [name, value, at] of entries) {
-      if (name === 'x-selfman') this.warn(at, `${name} has no effect outside of a Compose file. Move its settings up`);
+      if (name === 'x-selfman')
+        value.report(`${name} has no effect outside of a Compose file. Move its settings up.`, at);
 
       // As in Compose files, such a name only holds an anchor.
       if (name.startsWith('x-')) continue;

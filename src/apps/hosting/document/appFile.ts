@@ -79,7 +79,7 @@ function readApp(document: AppDocument, files: PlanFiles, root = document.root):
     document,
     files,
     services,
-    hasReferences: false,
+    hasReferences: undefined,
     later: [],
     onService: (name, group) => services.push(readServiceGroup(name, group, reading)),
     onJob: (name, group) => jobs.push(readJob(name, group, reading)),

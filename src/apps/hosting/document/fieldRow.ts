@@ -23,7 +23,8 @@ export interface Reading {
   readonly document: AppDocument;
   readonly files: PlanFiles;
   readonly services: readonly StoredService[];
-  hasReferences: boolean;
+  /** Undefined if the file does not say. */
+  hasReferences: boolean | undefined;
   /** Checks that need to know all services. */
   readonly later: (() => void)[];
   onService(name: string, group: Value): void;

@@ -83,6 +83,7 @@ test.each([
   ['domains: "*.example.org"', 'Wildcards are not supported'],
   ['domains: a_b.example.org', 'underscore'],
   ['domains: bücher.example.org', 'Punycode'],
+  ['x-selfman: { path: /a }', 'x-selfman has no effect'],
   ['environment: *nope', '*nope names no anchor'],
 ])('problem %# names its setting and its place', (line, problem) => {
   const { error } = parseAppFile(`services:\n  web:\n    command: x\n    ${line}`);
@@ -123,7 +124,6 @@ test('a peer accepts each file that the client accepts, and each refusal names t
 
 test.each([
   ['services: { web: { command: x, environment: { PORT: 3000 } } }', 'PORT hides the port'],
-  ['services: { web: { command: x, x-selfman: { path: /a } } }', 'x-selfman has no effect'],
   ['services: { web: { static: ./nope } }', 'There is no folder nope'],
   ['jobs: { report: { command: x, schedule: "0 0 30 2 *" } }', 'report never runs'],
 ])('%s deploys with a warning', (file, text) => {

@@ -555,8 +555,8 @@ export const appFields: FieldTable<Open<Omit<AppFile, 'services' | 'jobs'>>> = {
     read: (value, _file, reading) => readReferences(value, reading),
     stored: {},
     example: 'true',
-    default: '`false`',
-    help: 'With `true`, `$NAME` in a value of `environment` is replaced by that variable or secret. `$$` is a dollar sign.',
+    default: 'none',
+    help: 'With `true`, `$NAME` in a value of `environment` is replaced by that variable or secret, and `$$` is a dollar sign. With `false`, values stay as they are written. Without it, a value that looks like a reference is refused.',
   },
   ...resourceFields,
 };

@@ -25,4 +25,3 @@ export { parseProcfile } from './procfile.ts';
 export { basicAuthProblem } from './readers/basicAuthField.ts';
 export { countAdvice, parseCount } from './readers/instanceFields.ts';
 export { appNamePattern } from './readers/names.ts';
-export { literalValueNotes } from './readers/referencesField.ts';

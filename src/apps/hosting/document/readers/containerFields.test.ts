@@ -1,7 +1,6 @@
 import { expect, test } from 'vitest';
 import { parseAppFile } from '../appFile.ts';
 import { planSchema } from '../planSchema.ts';
-import { literalValueNotes } from './referencesField.ts';
 
 function read(fields: string, top = '') {
   const parsed = parseAppFile(`services:\n  web: { ${fields} }\n  db: { store: postgres }\n${top}`);
@@ -32,12 +31,14 @@ test.each([
   ['command: a, protocol: tcp, domains: example.org', 'does not speak HTTP'],
 ])('%s is refused', (fields, problem) => expect(() => read(fields)).toThrow(problem));
 
-test('references are checked with the opt-in, and noted without it', () => {
+test('references are checked with the opt-in, and refused until the file chooses', () => {
   const fields = 'command: a, environment: { A: $PORT, B: $DB_HOST, C: pa$word }';
 
   expect(() => read(fields, 'references: true')).toThrow('2: Unknown variable DB_HOST');
   expect(read(`${fields}, depends_on: db, secrets: word`, 'references: true').references).toEqual([]);
-  expect(literalValueNotes(read(fields), [])).toEqual([expect.stringContaining('web gets A as it is written')]);
+  expect(() => read(fields)).toThrow(/web would get A as it is written.*references: true/);
+  expect(read(fields, 'references: false').environment.A).toBe('$PORT');
+  expect(read('command: a, environment: { C: pa$word }').environment.C).toBe('pa$word');
 });
 
 test('a client cannot set the fields that the peer derives', () => {

@@ -27,13 +27,17 @@ export function optionalSecretsOf(part: Part, services: readonly StoredService[]
   return [...new Set(Object.values(part.environment).flatMap(namesIn))].filter((name) => !known.includes(name));
 }
 
-/** Returns a note for each value that looks like a reference, for a file without `references: true`. */
-export function literalValueNotes(part: Part, services: readonly StoredService[]): readonly string[] {
+/** Reports a value that looks like a reference, for a file without `references`. A key would be that guessable text. */
+export function checkLiteralValues(part: Part, services: readonly StoredService[], environment: Value): void {
   const known = variablesFor(part, services);
+  const hasReference = (text: string): boolean =>
+    namesIn(text).some((name) => known.includes(name) || text.includes(`\${${name}`));
 
-  return Object.entries(part.environment)
-    .filter(([, text]) => namesIn(text).some((name) => known.includes(name) || text.includes(`\${${name}`)))
-    .map(([name]) => `${part.name} gets ${name} as it is written. To replace its variables, add references: true`);
+  const [name] = Object.entries(part.environment).find(([, text]) => hasReference(text)) ?? [];
+  if (name !== undefined)
+    environment.report(
+      `${part.name} would get ${name} as it is written in environment. At the top of the file, add references: true to replace its variables, or references: false to keep the text.`,
+    );
 }
 
 function namesIn(template: string): readonly string[] {

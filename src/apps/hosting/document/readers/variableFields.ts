@@ -4,7 +4,7 @@ import type { Value } from '../appDocument.ts';
 import type { Advice, Open, OpenPart, Reading } from '../fieldRow.ts';
 import { valueLengthMax } from '../limits.ts';
 import { withLiteralCommand } from './containerFields.ts';
-import { checkReferences, optionalSecretsOf } from './referencesField.ts';
+import { checkLiteralValues, checkReferences, optionalSecretsOf } from './referencesField.ts';
 
 export function readDependencies(value: Value, part: OpenPart, { services, later }: Reading): Advice {
   const { list } = value;
@@ -47,6 +47,7 @@ export function readEnvironment(value: Value, part: OpenPart, reading: Reading):
 }
 
 function addReferences(part: OpenPart, environment: Value, { services, hasReferences }: Reading): void {
+  if (hasReferences === undefined) checkLiteralValues(part, services, environment);
   if (!hasReferences) return;
 
   checkReferences(part, services, environment);
