@@ -14,7 +14,6 @@ import {
 import {
   axes,
   effectiveSettings,
-  entriesOfList,
   type GivenSettings,
   jobsOf,
   type PolicyRecord,
@@ -34,6 +33,7 @@ import {
   wholeNumber,
 } from '../http/index.ts';
 import type { PolicyChange } from '../records/index.ts';
+import { addedExceptions, exceptionWarnings, misspellingIn } from './updateExceptions.ts';
 
 const tooLarge = `The document has more than ${policyBytesMax / 1024} KB. Nothing was changed.`;
 const dayMs = 86_400_000;
@@ -106,13 +106,21 @@ export const policyOperations: readonly Operation[] = [
 
       const omission = omissionIn(document.value, old);
       if (omission !== undefined) return reply(omission, 409);
+
+      const exceptions = addedExceptions(old, values);
+      const apps = exceptions.length === 0 ? undefined : await peer.apps.list();
+      if (apps?.ok === false) return unavailable(apps.error);
+
+      const existing = apps?.value.map(({ name }) => name) ?? [];
+      const misspelling = misspellingIn(exceptions, values, existing);
+      if (misspelling !== undefined) return reply(misspelling, 409);
       if (check) return reply(listOfChanges(old, values));
 
       const stored = await peer.policy.write(text.value, values, checked);
       if (!stored.ok) return unavailable(stored.error);
       if (stored.value === 'conflict') return reply(conflict, 409);
 
-      return reply([textOfChange(stored.value), ...(await exceptionWarnings(peer, values))].join('\n'));
+      return reply([textOfChange(stored.value), ...exceptionWarnings(exceptions, existing)].join('\n'));
     },
   }),
 ];
@@ -128,18 +136,6 @@ function omissionIn(document: ReadPolicy, before: GivenSettings): string | undef
     'To keep that, start from the output of selfman policy --text. To give it up, add to the document:',
     ...lines,
   ].join('\n');
-}
-
-/** The application that was meant would be updated like all others. */
-async function exceptionWarnings(
-  { apps }: PeerServices,
-  { updateExceptions }: GivenSettings,
-): Promise<readonly string[]> {
-  const named = new Set(entriesOfList(updateExceptions).map((entry) => entry.split('=')[0]!));
-  const all = named.size === 0 ? undefined : await apps.list();
-  const unknown = all?.ok ? [...named].filter((app) => !all.value.some(({ name }) => name === app)) : [];
-
-  return unknown.map((app) => `Warning: updates.except names ${app}, but there is no such application.`);
 }
 
 function masked(record: PolicyRecord): PolicyRecord {
