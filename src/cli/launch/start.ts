@@ -227,7 +227,7 @@ function optionsFrom(all: StartFlags): PeerOptions {
 
   // SELFMAN_HTTP may hold a URL, because other commands take one.
   const http = flags.http.replace(/^http:\/\/([^/]+)\/?$/, '$1');
-  const authority = ca === undefined ? undefined : readAuthorityFile(ca);
+  const authority = ca === undefined ? undefined : readAuthorityFile(ca, readNote(flags.data) !== undefined);
   const apps = ingress === undefined ? {} : { hosts: true, ingress: ingress.split(',').map((text) => text.trim()) };
   const others = contacts.filter((text) => text !== '');
   return { ...flags, ...apps, name, authority, http, publicAddresses, holds: !withoutData, join: others };
