@@ -11,9 +11,15 @@ export interface ReferenceService {
   readonly entrypoint?: readonly string[] | null;
   readonly environment?: Readonly<Record<string, string | null>>;
   readonly healthcheck?: { readonly test?: readonly string[]; readonly disable?: boolean };
-  readonly ports?: readonly { readonly target: number; readonly published?: string }[];
+  readonly ports?: readonly ReferencePort[];
   readonly volumes?: readonly ReferenceVolume[];
   readonly volumes_from?: readonly string[];
+}
+
+interface ReferencePort {
+  readonly target: number;
+  readonly published?: string;
+  readonly protocol?: string;
 }
 
 interface ReferenceVolume {
@@ -41,6 +47,7 @@ export function differencesOf(
     const pairs = {
       ...textPairs(app, ours, theirs),
       ports: portPair(app, ours, theirs),
+      'UDP ports': udpPortPair(app, ours, theirs),
       volumes: volumePair(app, ours, theirs),
     };
 
@@ -82,9 +89,23 @@ function textPairs({ values }: DeployedApp, ours: StoredService, theirs: Referen
 
 function portPair(app: DeployedApp, { publicPorts = [] }: StoredService, { ports = [] }: ReferenceService): Pair {
   const ours = publicPorts.map(({ published, target }) => `${published}:${target}`);
-  const theirs = ports.map(({ published = '', target }) => `${Number.parseInt(published, 10) || target}:${target}`);
+  const theirs = ports
+    .filter(({ protocol }) => protocol !== 'udp')
+    .map(({ published = '', target }) => `${Number.parseInt(published, 10) || target}:${target}`);
 
   return [ours.sort(), [...new Set(theirs)].filter((port) => ours.includes(port) || !hasNote(app, `"${port}"`)).sort()];
+}
+
+function udpPortPair(app: DeployedApp, { container }: StoredService, { ports = [] }: ReferenceService): Pair {
+  const textOf = ({ published, target }: { published?: number | string | undefined; target: number }): string[] =>
+    published ? [`${published}:${target}`] : [];
+
+  const ours = (container!.udpPorts ?? []).flatMap(textOf);
+  const expected = ports.filter(
+    ({ protocol, published }) => protocol === 'udp' && !hasNote(app, `port ${published}/udp is not published`),
+  );
+
+  return [ours.sort(), [...new Set(expected.flatMap(textOf))].sort()];
 }
 
 function volumePair(
