@@ -55,8 +55,8 @@ export interface ReconcileInput {
   readonly mayScale: boolean;
   /** Whether they allow it to move and stop instances for lack of memory. */
   readonly mayRelieve?: boolean;
-  /** All peers know the settings that migrations write. */
-  readonly mayMigrate?: boolean;
+  /** All peers know written layers, and the settings that migrations write. */
+  readonly hasSafeDefaults?: boolean;
   /** Missing: no application sleeps. */
   readonly sleep?: SleepInput;
   readonly allowed: Allowance;
@@ -142,7 +142,7 @@ export class AppController {
     const apps = input.apps.map(({ app }) => app);
     const owners = ownersOf(apps);
     const hasAllReports = hosts.length >= input.alive.size || this.#durations.ageMs('reports') > peersKnownMs;
-    const mayMigrate = input.mayMigrate && hasAllReports;
+    const mayMigrate = input.hasSafeDefaults && hasAllReports;
     const changes = byPriority(input.apps).flatMap((before) => {
       const decided = this.#decide(before, pass);
       const claimed = withClaims(decided.app, apps, owners);
@@ -225,7 +225,7 @@ export class AppController {
     const isChanging = isRollingOut(app) || isSettling(app);
     const mayPlace = (input.mayPlace || isChanging || app !== before.app || app.sleep !== undefined) && !isEarly;
     const chosen = mayPlace ? place({ ...seen, app }) : seen.placed;
-    const placed = isEarly ? chosen : withWrittenLayers({ ...seen, app }, chosen);
+    const placed = isEarly || !input.hasSafeDefaults ? chosen : withWrittenLayers({ ...seen, app }, chosen);
     if (input.mayRelieve && !isEarly) evictions.makeRoomFor({ app, placed });
 
     if (

@@ -413,7 +413,7 @@ class HostingPeer {
       mayScale: this.#control.mayAct('scale'),
       mayRelieve: this.#mayAct('memory') && this.#control.mayAct('instances'),
       sleep: this.#sleepInput(this.#mayAct('sleep')),
-      mayMigrate: this.#init.level() >= levelFor.safeDefaults,
+      hasSafeDefaults: this.#init.level() >= levelFor.safeDefaults,
     };
     this.#advise(input);
 

@@ -135,6 +135,8 @@ export const runLateMsMax = 3_600_000;
 /** A younger run began late, so it stands for the next one too and is not stuck. Just below the shortest schedule. */
 export const runStuckMsMin = 55_000;
 
+/** How long a service waits for a peer that has stopped while its written layer was being copied: a reboot. */
+export const layerReturnMsMax = 600_000;
 /** How long a peer that stops waits until its instances run elsewhere. */
 export const leaveMsMax = 60_000;
 /** The same without the store: the other peers may have stopped before. */

@@ -29,11 +29,16 @@ export function* remainingOn(peer: string, before: SystemSnapshot, now: SystemSn
     yield `DNS still leads visitors to ${peer}${problem === undefined ? '' : `: ${problem}`}`;
 }
 
-/** Returns the problem of a service that worked on a peer, and keeps crashing where it has moved. */
+/** Returns the problem of a service that worked on a peer, and keeps crashing where it has moved, or cannot move. */
 export function crashedSuccessorIn(peer: string, before: SystemSnapshot, now: SystemSnapshot): string | undefined {
   for (const { name, successors } of weakenedServices(peer, before, now)) {
     const crashed = successors.find(({ state, restarts }) => state !== 'ready' && restarts >= successorRestartsMax);
     if (crashed !== undefined) return `${name} does not run on ${crashed.peer}: ${crashed.problem}`;
+  }
+
+  for (const { name, leavingLayers = [] } of now.apps) {
+    const failed = leavingLayers.find((one) => one.peer === peer && one.hasFailed);
+    if (failed !== undefined) return `the files of ${name}.${failed.service} cannot be copied: ${failed.problem}`;
   }
 
   return undefined;

@@ -18,6 +18,14 @@ export interface LayerOrder {
   };
 }
 
+export interface LeavingLayer {
+  readonly service: string;
+  readonly peer: string;
+  readonly problem: string | undefined;
+  /** The last pass keeps failing, and the service is down meanwhile. */
+  readonly hasFailed: boolean;
+}
+
 /** A layer lasts while its service is unchanged, and no operator restarts it. */
 export function layerVersionOf(
   app: App,
@@ -73,13 +81,15 @@ export function leavingLayersOf(
   app: App,
   { layers = {} }: AppPlacements,
   hosts: readonly Host[],
-): readonly { readonly service: string; readonly peer: string; readonly problem: string | undefined }[] {
+): readonly LeavingLayer[] {
   return Object.entries(layers).flatMap(([service, { name, peer, transfer }]) => {
     const report = hosts.find((host) => host.peer === transfer?.to)?.layers?.find((one) => one.name === name);
     const isLeaving = hosts.some((host) => host.peer === peer && host.isLeaving);
     const isDue = isLeaving && successorsOf(peer, serviceOf(app, service), hosts).length > 0;
 
-    return transfer !== undefined || isDue ? { service, peer, problem: report?.problem } : [];
+    return transfer !== undefined || isDue
+      ? { service, peer, problem: report?.problem, hasFailed: report?.state === 'failed' }
+      : [];
   });
 }
 

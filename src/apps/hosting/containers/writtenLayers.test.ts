@@ -11,6 +11,7 @@ const containers = { isRoot: true, architecture: 'amd64', missing: [] };
 /** `copy.state` is what the target of each transfer reports. Its instance waits meanwhile. */
 function clusterWith(service = containerService('web')) {
   const cluster = new AppCluster('abc');
+  cluster.hasSafeDefaults = true;
   const copy = { state: 'copying' };
   cluster.amend = (peer, report) => {
     const taken = Object.values(cluster.placed.layers ?? {}).filter(({ transfer }) => transfer?.to === peer);
@@ -88,6 +89,39 @@ test('another peer takes the copy if its target is lost', () => {
 
   expect(peersOf(cluster)).toContain(peer);
   expect([peer, to]).not.toContain(layer().transfer.to);
+});
+
+test('a layer whose last pass fails holds the drain, and its service returns to it', () => {
+  const { cluster, copy, layer } = clusterWith();
+  const before = layer();
+  cluster.leave(before.peer);
+  copy.state = 'copied';
+  cluster.run(10);
+
+  copy.state = 'failed';
+  cluster.run(10);
+  expect(leavingLayersOf(cluster.app, cluster.placed, cluster.hosts)).toMatchObject([{ hasFailed: true }]);
+
+  cluster.stay(before.peer);
+  cluster.run(10);
+  expect(layer()).toEqual(before);
+  expect(assignmentAt(cluster, before.peer).layer).toBe(before.name);
+});
+
+test('a service waits for a peer that reboots during the copy', () => {
+  const { cluster, copy, layer } = clusterWith();
+  const { name, peer } = layer();
+  cluster.leave(peer);
+  cluster.run(5);
+  cluster.kill(peer);
+  cluster.run(120);
+
+  cluster.stay(peer);
+  cluster.begin(peer);
+  cluster.run(5);
+  copy.state = 'taken';
+  cluster.run(5);
+  expect(assignmentAt(cluster, peersOf(cluster)).layer).toBe(name);
 });
 
 test('a release that leaves the service alone keeps its layer', () => {

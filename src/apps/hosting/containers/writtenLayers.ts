@@ -1,7 +1,7 @@
 /** CONT-14: the files that a single container has written outside its volumes follow it from peer to peer. */
 import { type App, baseOf, countOf, entryOf, releaseOf, wantedOf } from '../app.ts';
 import type { AppPlacements, Host, LayerTransfer, Placement, WrittenLayer } from '../instance.ts';
-import { silentMsMax } from '../limits.ts';
+import { layerReturnMsMax } from '../limits.ts';
 import { type AppSnapshot, bestPeerFor } from '../placement.ts';
 import { releaseOfService } from '../points/guard.ts';
 import { restartsOf } from '../rollout/restarts.ts';
@@ -67,11 +67,16 @@ function stepOf(snapshot: AppSnapshot, single: Single, instances: readonly Place
 
   const holder = carrier(snapshot, known?.peer);
   if (known === undefined || holder === undefined) {
-    const mayReturn = known?.transfer !== undefined && snapshot.goneMs(known.peer) < silentMsMax;
+    const mayReturn = known?.transfer !== undefined && snapshot.goneMs(known.peer) < layerReturnMsMax;
     if (mayReturn) return { layer: known, instances };
 
     return { layer: away === undefined ? withoutTransfer(known) : newLayer(snapshot, single, away), instances };
   }
+
+  // After a last pass that fails, the service returns to its layer.
+  const hasFailed = known.transfer !== undefined && stateOf(snapshot, known, known.transfer) === 'failed';
+  if (hasFailed && !holder.isLeaving)
+    return { layer: withoutTransfer(known), instances: instances.filter((one) => one !== away) };
 
   const held = own.length === 0 ? heldInstance(snapshot, single, holder) : undefined;
   const here = held ?? own.find(({ peer }) => peer === holder.peer);
@@ -89,15 +94,14 @@ function stepOf(snapshot: AppSnapshot, single: Single, instances: readonly Place
   return { layer: { ...known, transfer }, instances: [...others, here] };
 }
 
-/** Returns the stored layer after the end of its transfer. One that cannot be copied is lost, as in a crash. */
+/** Returns the stored layer after the end of its transfer. */
 function knownLayerOf(snapshot: AppSnapshot, { service, version }: Single): WrittenLayer | undefined {
   const layer = entryOf(snapshot.placed.layers ?? {}, service.name);
   if (layer?.version !== version) return undefined;
   if (!layer.transfer?.isFinal) return layer;
 
-  const state = stateOf(snapshot, layer, layer.transfer);
-  if (state === 'taken') return { name: layer.name, version, peer: layer.transfer.to };
-  return state === 'failed' ? undefined : layer;
+  const isTaken = stateOf(snapshot, layer, layer.transfer) === 'taken';
+  return isTaken ? { name: layer.name, version, peer: layer.transfer.to } : layer;
 }
 
 /** A probe of a suspected peer is an additional instance, and no successor. */

@@ -183,6 +183,7 @@ export interface AppReport {
     readonly service: string;
     readonly peer: string;
     readonly problem?: string | undefined;
+    readonly hasFailed: boolean;
   }[];
   /** Where the peers serve applications: `host:port`. */
   readonly ingresses: readonly { readonly peer: string; readonly address: string }[];

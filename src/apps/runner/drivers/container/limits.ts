@@ -65,5 +65,5 @@ export const layerPollMs = 100;
 export const layerRetryMs = 2_000;
 /** Its peer first syncs a file system, or lists all files. */
 export const layerStalledMsMax = 120_000;
-/** A container starts without its layer when the last pass has failed for this long. */
-export const layerFinalMsMax = 60_000;
+/** A move is given up when the last pass has failed for this long. */
+export const layerFinalMsMax = 20_000;

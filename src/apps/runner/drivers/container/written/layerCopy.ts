@@ -24,8 +24,9 @@ export interface LayerCopyHost {
   onChange(): void;
 }
 
-/** The end of a complete listing, and the answer of a peer whose container still runs. */
-export const listEnd = 'end';
+/** Each complete response ends with this. A link that breaks can look like one that ends, and so can an archive. */
+export const endMark = Buffer.from('\0the end of the response\0');
+/** The response of a peer whose container still runs. */
 export const stillRuns = 'runs';
 
 /** One transfer of a written layer to this peer: most of it while the container serves, and the rest after its end. */
@@ -73,7 +74,7 @@ export class LayerCopy {
       } catch (error) {
         if (this.source.isFinal) failingSinceMs ??= performance.now();
 
-        // The service is down meanwhile, so its peer does not wait for ever.
+        // The service is down meanwhile, so it does not wait for ever.
         const isLate = performance.now() - (failingSinceMs ?? Number.POSITIVE_INFINITY) > layerFinalMsMax;
         this.#update(isLate ? 'failed' : 'copying', (error as Error).message);
         await pause(layerRetryMs);
@@ -108,10 +109,8 @@ export class LayerCopy {
   /** Returns undefined if the final one is not there yet. */
   async #list(moment: 'now' | 'final'): Promise<Listing | undefined> {
     const bytes = await buffer(await this.#request([moment], layerListBytesMax));
-    if (String(bytes.subarray(0, stillRuns.length + 1)) === stillRuns) return undefined;
-    if (String(bytes.subarray(-listEnd.length)) !== listEnd) throw new Error('the list of its files has broken off');
 
-    return parseListing(bytes);
+    return bytes.equals(Buffer.from(stillRuns)) ? undefined : parseListing(bytes);
   }
 
   /** Returns the size of the files that it has copied. */
@@ -122,7 +121,7 @@ export class LayerCopy {
     const before = this.#copied ?? new Map();
     const gone = [...before].filter(([path, { type }]) => listing.get(path)?.type !== type).map(([path]) => path);
     const changed = [...listing].filter(([path, { stamp }]) => before.get(path)?.stamp !== stamp);
-    const bytes = changed.reduce((sum, [, entry]) => sum + entry.bytes, 0);
+    const bytes = changed.reduce((sum, [, entry]) => sum + entry.diskBytes, 0);
     if (spaceOf(this.#draft).free < bytes + reserveBytes) throw new Error('the disk has no room for its files');
 
     this.#copied = undefined;
@@ -152,7 +151,7 @@ export class LayerCopy {
     if (link === undefined) throw new Error(`${this.source.peer} does not answer`);
 
     if (body !== undefined) link.write(body);
-    return chunksOf(link, bytesMax, layerStalledMsMax);
+    return beforeEndMark(chunksOf(link, bytesMax, layerStalledMsMax));
   }
 
   #update(state: LayerReport['state'], problem?: string): void {
@@ -160,4 +159,17 @@ export class LayerCopy {
     this.#problem = problem;
     this.#host.onChange();
   }
+}
+
+/** Yields a response without its end mark. Throws if that is missing. */
+export async function* beforeEndMark(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  let held: Buffer = Buffer.of();
+
+  for await (const chunk of chunks) {
+    const bytes = Buffer.concat([held, chunk]);
+    held = bytes.subarray(-endMark.length);
+    yield bytes.subarray(0, -endMark.length);
+  }
+
+  if (!held.equals(endMark)) throw new Error('the transfer has broken off');
 }

@@ -13,6 +13,8 @@ export interface Entry {
   /** As `find` names it: `d` is a folder, and `f` a file. */
   readonly type: string;
   readonly bytes: number;
+  /** Without the holes of a sparse file. */
+  readonly diskBytes: number;
   /** It changes with each write, and with each change of an attribute. */
   readonly stamp: string;
 }
@@ -24,7 +26,7 @@ const tarOptions =
 
 /** Returns the text of a listing. `isChanging`: its container runs, so `find` may miss entries. */
 export async function listLayer(folder: string, isChanging = false): Promise<Buffer> {
-  const find = String.raw`find . -mindepth 1 ! -type s -printf '%y %s %i/%C@ %p\0'`;
+  const find = String.raw`find . -mindepth 1 ! -type s -printf '%y %s %k %i/%C@ %p\0'`;
   const { output, ended } = runAt(folder, isChanging ? `${find} || true` : find);
   const [listing] = await Promise.all([buffer(output), ended]);
 
@@ -32,10 +34,13 @@ export async function listLayer(folder: string, isChanging = false): Promise<Buf
 }
 
 export function parseListing(bytes: Buffer): Listing {
-  const rows = bytes.toString('latin1').matchAll(/(\w) (\d+) (\S+) (\.\/[^\0]+)\0/g);
+  const rows = bytes.toString('latin1').matchAll(/(\w) (\d+) (\d+) (\S+) (\.\/[^\0]+)\0/g);
 
   return new Map(
-    Array.from(rows, ([, type, size, stamp, path]) => [path!, { type: type!, bytes: Number(size), stamp: stamp! }]),
+    Array.from(rows, ([, type, size, kib, stamp, path]) => [
+      path!,
+      { type: type!, bytes: Number(size), diskBytes: 1_024 * Number(kib), stamp: stamp! },
+    ]),
   );
 }
 

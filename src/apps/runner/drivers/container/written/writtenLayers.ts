@@ -6,7 +6,7 @@ import type { LayerOrder, LayerReport } from '../../../../hosting/index.ts';
 import { makePrivate, remove } from '../../../machine/index.ts';
 import { bundleName } from '../bundle.ts';
 import { upperName } from '../layerMounts.ts';
-import { LayerCopy, type LayerCopyHost, listEnd, stillRuns } from './layerCopy.ts';
+import { endMark, LayerCopy, type LayerCopyHost, stillRuns } from './layerCopy.ts';
 import { listLayer, packFiles } from './layerFiles.ts';
 
 /** The file beside the upper folder of an instance with the name of its layer. It outlasts the runner. */
@@ -117,15 +117,9 @@ export class WrittenLayers {
 
     if (paths !== undefined) await packFiles(folder, paths, link);
     else if (request === 'final' && user !== undefined) link.write(stillRuns);
-    else
-      link.write(
-        Buffer.concat([
-          existsSync(folder) ? await listLayer(folder, user !== undefined) : Buffer.of(),
-          Buffer.from(listEnd),
-        ]),
-      );
+    else if (existsSync(folder)) link.write(await listLayer(folder, user !== undefined));
 
-    link.end();
+    link.end(endMark);
   }
 }
 
