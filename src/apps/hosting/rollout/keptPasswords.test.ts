@@ -48,3 +48,13 @@ test('an earlier release gets the present password, also under another name of i
 
   expect(releaseOf(withPresentPasswords(app, 1), 1).services[0].basicAuth).toEqual([{ name: 'ann', hash: 'new' }]);
 });
+
+test('an earlier release that gets a password closes the ports that would bypass it, and follows plain_http', () => {
+  const publicPorts = [{ published: 8080 }, { published: 2222 }];
+  const { app } = deployed({ services: [{ ...web, publicPorts }] }, guardedBy('new', { allowsPlainHttp: true }));
+
+  expect(releaseOf(withPresentPasswords(app, 1), 1).services[0]).toMatchObject({
+    publicPorts: [{ published: 2222 }],
+    allowsPlainHttp: true,
+  });
+});

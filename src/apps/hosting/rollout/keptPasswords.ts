@@ -1,6 +1,7 @@
 /** UNDO-3: a return to an earlier release opens no service, and brings no replaced password back. */
 import { type App, baseOf, entryOf, type Release, releaseOf } from '../app.ts';
-import { authSecretsOf, isPublic, type StoredService } from '../service/index.ts';
+import { withFormerAccess } from '../migrations/formerAccess.ts';
+import { authSecretsOf, isPublic, type StoredService, withoutBypass } from '../service/index.ts';
 
 /** A service with a password, and its release. */
 interface Guarded {
@@ -30,7 +31,10 @@ function withPasswordsOf(sources: readonly Release[], app: App, number: number):
       if (!isNewest) secrets[name] = entryOf(guarded.release.secrets, name) ?? '';
     }
 
-    return { ...service, basicAuth: guarded.service.basicAuth };
+    const { basicAuth, allowsPlainHttp } = withFormerAccess(guarded.release, app, []).services.find(
+      ({ name }) => name === guarded.service.name,
+    )!;
+    return { ...withoutBypass(service), basicAuth, allowsPlainHttp };
   });
   if (services.every((service, i) => service === target.services[i])) return app;
 

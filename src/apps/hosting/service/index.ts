@@ -25,7 +25,9 @@ export {
   isToolImage,
   keepsPasswordsInFiles,
 } from './knownImages.ts';
+export { httpPortAmong, isDatabasePort, isDebuggerPort, isUsualHttpPort } from './knownPorts.ts';
 export { type LocalPort, localPortsOf } from './localPorts.ts';
+export { mayServePages, withoutBypass } from './passwordBypass.ts';
 export { opensOnDemand, rangesOf, textOfRange } from './portRanges.ts';
 export { isInitMount, settingsInCommand } from './postgresCommand.ts';
 export {

@@ -1,12 +1,13 @@
 import {
   isDatabaseImage,
+  isDatabasePort,
+  isDebuggerPort,
   nameOfPort,
   type PublicPort,
   publicPortsOf,
   rangesOf,
   textOfRange,
 } from '../../service/index.ts';
-import { isDatabasePort, isDebuggerPort } from '../containers/knownPorts.ts';
 import { publicPortsMax } from '../limits.ts';
 import { at, type Setting } from './model/setting.ts';
 import type { Draft, PortMapping } from './service/draft.ts';

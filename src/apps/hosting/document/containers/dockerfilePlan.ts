@@ -1,8 +1,8 @@
+import { httpPortAmong } from '../../service/index.ts';
 import type { AppFile } from '../appFile.ts';
 import { newService } from '../defaults.ts';
 import { unlimitedMemoryBytes } from '../limits.ts';
 import { parsePort } from '../readers/tcpFields.ts';
-import { httpPortAmong } from './knownPorts.ts';
 
 /** Returns the plan for a folder with only a Dockerfile. */
 export function planOfDockerfile(dockerfile: string): AppFile {

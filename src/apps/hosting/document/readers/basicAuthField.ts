@@ -4,13 +4,12 @@ import {
   type AuthUser,
   bcryptCostMax,
   isPublic,
+  mayServePages,
   nameOfPort,
-  type PublicPort,
   passwordFormOf,
   publicPortsOf,
   type StoredService,
 } from '../../service/index.ts';
-import { httpPortAmong, isHttpsPort } from '../containers/knownPorts.ts';
 import type { Advice, OpenService } from '../fieldRow.ts';
 import type { FieldValue } from '../fieldValue.ts';
 import { authNameLengthMax, authUsersMax, pathLengthMax } from '../limits.ts';
@@ -73,13 +72,6 @@ export function basicAuthProblem(service: StoredService): string | undefined {
   if (container?.tlsPort !== undefined)
     return `Service ${name} ends TLS itself at port ${container.tlsPort}, which would bypass basic_auth. ${advice}`;
 
-  const port = publicPortsOf(service).find((one) => mayServePages(one, container?.port));
+  const port = publicPortsOf(service).find((one) => mayServePages(one, service));
   return port && `The public port ${nameOfPort(port)} of ${name} would bypass basic_auth. ${advice}`;
-}
-
-/** A TCP port counts unless it is known for another protocol, such as SSH. UDP carries pages only as HTTP/3. */
-function mayServePages({ published, target = published, protocol }: PublicPort, httpPort: number | undefined): boolean {
-  if (target === httpPort || isHttpsPort(target)) return true;
-
-  return protocol !== 'udp' && httpPortAmong([target]) !== undefined;
 }

@@ -1,5 +1,4 @@
-import { isToolImage, type StoredService } from '../../../service/index.ts';
-import { isUsualHttpPort } from '../../containers/knownPorts.ts';
+import { isToolImage, isUsualHttpPort, type StoredService } from '../../../service/index.ts';
 import { baseDomainOf, type DomainRequest, needsName } from '../../givenDomains.ts';
 import { routesOf } from '../../readers/routeFields.ts';
 import type { Draft } from '../service/draft.ts';

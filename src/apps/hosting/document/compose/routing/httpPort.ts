@@ -1,5 +1,4 @@
-import { isProxyImage } from '../../../service/index.ts';
-import { httpPortAmong } from '../../containers/knownPorts.ts';
+import { httpPortAmong, isProxyImage } from '../../../service/index.ts';
 import { parsePort } from '../../readers/tcpFields.ts';
 import { at } from '../model/setting.ts';
 import type { Draft } from '../service/draft.ts';
