@@ -66,6 +66,10 @@ export async function orderCertificate(
     const polling = { backoffMin: acmePollMs, backoffMax: acmePollMsMax };
     const client = new Client({ directoryUrl: account.directory, accountKey: account.key, ...polling });
     const [key, csr] = await crypto.createCsr({ commonName: domain, altNames: [domain] });
+
+    // The library updates an account that exists, and an authority may refuse an update without a contact.
+    if (account.email === '') await client.createAccount({ onlyReturnExisting: true }).catch(() => undefined);
+
     const order = client.auto({
       csr,
       ...(account.email !== '' && { email: account.email }),
