@@ -20,6 +20,7 @@ import {
   TcpRouter,
 } from './links/index.ts';
 import {
+  accessLogSuffix,
   closeInheritedFiles,
   imagesName,
   isOfApplication,
@@ -190,7 +191,7 @@ const selfTest: SelfTest = new SelfTest({
   },
 });
 /** The log of an application is removed after a day without requests. */
-const accessLogOf = (app: string) => machine.logIn(join(folder, `${app}.requests`));
+const accessLogOf = (app: string) => machine.logIn(join(folder, app + accessLogSuffix));
 const requests = new RequestLog((app, lines) => accessLogOf(app).add(Buffer.from(lines)));
 const proxies = new TrustedProxies(settings.trustedProxies);
 const ingress = new Ingress((app) => tasks.backendsOf(app), links, requests, proxies, clients);

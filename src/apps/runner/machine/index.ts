@@ -41,7 +41,7 @@ export {
   restrictAppsFolder,
   storesName,
 } from './isolation/permissions.ts';
-export { KeptLogs } from './keptLogs.ts';
+export { accessLogSuffix, KeptLogs } from './keptLogs.ts';
 export {
   errorLengthMax,
   errorTailBytesMax,

@@ -43,3 +43,11 @@ test('logs are removed after a day, and a job that runs each minute does not pus
   const stays = ['web.1', 'web.2', 'web.3', 'tick@2026-12-21T03:11Z', 'tick@2026-12-21T03:12Z'];
   expect(stays.map((id) => existsSync(join(folder, `shop.${id}`)))).toEqual([true, false, true, false, true]);
 });
+
+test('an access log keeps its older files', () => {
+  printed('shop.requests', 0);
+  writeFileSync(join(folder, 'shop.requests/log.1'), 'before\n');
+  logs.keep('shop.requests');
+
+  expect(existsSync(join(folder, 'shop.requests/log.1'))).toBe(true);
+});

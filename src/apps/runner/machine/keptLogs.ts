@@ -6,6 +6,8 @@ import { remove, removedName } from './removal.ts';
 
 /** The file with the newest output, in the folder of an instance or a run. */
 export const logName = 'log';
+/** The folder of an access log has this after the name of its application. */
+export const accessLogSuffix = '.requests';
 
 /** Keeps the logs of ended instances and runs for some time. */
 export class KeptLogs {
@@ -18,8 +20,10 @@ export class KeptLogs {
     this.#isRunning = isRunning;
   }
 
-  /** Removes all files of an ended instance or run except its log. */
+  /** Removes all files of an ended instance or run except its log. An access log stays whole. */
   keep(name: string): void {
+    if (name.endsWith(accessLogSuffix)) return;
+
     const own = join(this.#folder, name);
     if (name.startsWith(removedName) || !existsSync(join(own, logName))) {
       void remove(own);

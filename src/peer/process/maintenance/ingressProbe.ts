@@ -1,4 +1,5 @@
 import { get } from 'node:http';
+import { isIPv6 } from 'node:net';
 import { releaseOf } from '../../../apps/hosting/index.ts';
 import { isPublic } from '../../../apps/hosting/service/index.ts';
 import { isWildcard, splitAddress } from '../../../foundation/base/index.ts';
@@ -37,9 +38,11 @@ function statusAt(address: string, app: string, path: string): Promise<number | 
   const { host, port } = splitAddress(address);
   const target = { host: isWildcard(host) ? '127.0.0.1' : host, port, path: path.replace(/[^!-~]+/g, encodeURI) };
   const headers = { host: `${app}.localhost`, 'user-agent': 'selfman-upgrade' };
+  // The local name works only from loopback.
+  const localAddress = isIPv6(target.host) ? '::1' : '127.0.0.1';
 
   return new Promise((resolve) => {
-    const request = get({ ...target, headers, agent: false, signal: AbortSignal.timeout(responseMsMax) });
+    const request = get({ ...target, localAddress, headers, agent: false, signal: AbortSignal.timeout(responseMsMax) });
     request.on('response', (response) => resolve(response.resume().statusCode));
     request.on('error', () => resolve(undefined));
   });
