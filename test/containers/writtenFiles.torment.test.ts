@@ -6,7 +6,7 @@ import { eventually } from '../fixtures/testBed/dataChecks.ts';
 import { commandMsMax } from '../fixtures/testBed/terminal.ts';
 
 const bed = bedForFile();
-const single = { 'compose.yaml': 'services: { web: { image: busybox, command: serve 8000, expose: [8000] } }' };
+const single = { 'compose.yaml': 'services: { web: { image: busybox, command: serve 8000, ports: [80:8000] } }' };
 const write = [
   'mkdir -p /notes/deep; echo kept > "/notes/deep/a b"; chown 7:8 "/notes/deep/a b"; chmod 640 "/notes/deep/a b"',
   'ln -s /etc/shadow /notes/link; ln "/notes/deep/a b" /notes/same; head -c 40000000 /dev/urandom > /notes/large',
@@ -59,7 +59,7 @@ test('a writable file and nested paths are kept (CONT-13)', { timeout: testMsMax
   web:
     image: busybox
     command: serve 8000
-    expose: [8000]
+    ports: [80:8000]
     environment: { VERSION: ${version} }
     volumes: [./settings.json:/settings.json, ./data/uploads:/uploads]
   side: { image: busybox, command: sleep 9999, init: true, volumes: [./data:/data] }`,
