@@ -262,22 +262,7 @@ export function orderFor(
   begun: ReadonlySet<string>,
 ): RunnerOrder {
   const assignments = apps.flatMap(({ app, placed }) => [
-    ...placed.instances.flatMap((one) => {
-      const release = releaseOf(app, one.release);
-      const service = release?.services.find(({ name }) => name === one.service);
-      if (one.peer !== peer || one.isDone || release === undefined || service === undefined) return [];
-
-      const reason = reasonToWait({ app, placed, hosts }, release, service);
-      const standing = standingOf(one, app, placed, hosts);
-      return [
-        {
-          ...assignmentOf(app, release, service, one.id),
-          reasonToWait: reason,
-          standing,
-          ...layerUseOf(app, placed, one),
-        },
-      ];
-    }),
+    ...instanceAssignmentsOf(peer, { app, placed }, hosts),
     ...placed.runs.flatMap((run) => {
       const release = releaseOf(app, run.release);
       const isOwn = run.peer === peer && run.state === 'begun' && begun.has(`${app.name} ${run.id}`);
@@ -327,6 +312,21 @@ export function orderFor(
     images,
     previews,
   };
+}
+
+function instanceAssignmentsOf(peer: string, { app, placed }: PlacedApp, hosts: readonly Host[]): Assignment[] {
+  return placed.instances.flatMap((one) => {
+    const release = releaseOf(app, one.release);
+    const service = release?.services.find(({ name }) => name === one.service);
+    if (one.peer !== peer || one.isDone || release === undefined || service === undefined) return [];
+
+    return {
+      ...assignmentOf(app, release, service, one.id),
+      reasonToWait: reasonToWait({ app, placed, hosts }, release, service),
+      standing: standingOf(one, app, placed, hosts),
+      ...layerUseOf(app, placed, one),
+    };
+  });
 }
 
 function withHome(routes: readonly Route[], home: string | undefined, self: string): readonly Route[] {

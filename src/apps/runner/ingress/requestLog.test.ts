@@ -49,11 +49,17 @@ test('HTTP/2 has the id, and an application may answer with its own', async () =
 
 test('a client cannot forge a field, or command a terminal', async () => {
   const place = await serve(showId);
-  const headers = { host: 'shop.a id=1', 'user-agent': `"\t\x9b${'a'.repeat(999)}`, 'x-request-id': 'a instance=b' };
+  const headers = {
+    host: 'shop.test: id=1',
+    'user-agent': `"\t\x9b${'a'.repeat(999)}`,
+    'x-request-id': 'a instance=b',
+  };
   const { text: id } = await ask(place.port, { path: '/"', headers });
 
   expect(id).toMatch(/^[\da-f-]{36}$/);
   await expect.poll(() => place.accessLog).toMatch(/^[ -~]{1,400}\n$/);
   expect(place.accessLog).toContain(String.raw`GET /\x22 200`);
-  expect(place.accessLog).toContain(String.raw`host=shop.a\x20id=1 instance=web.1 id=${id} bytes=36 agent="\x22\x09`);
+  expect(place.accessLog).toContain(
+    String.raw`host=shop.test:\x20id=1 instance=web.1 id=${id} bytes=36 agent="\x22\x09`,
+  );
 });

@@ -4,7 +4,7 @@ import { newApp } from '../../../apps/hosting/index.ts';
 import { SecretSeal } from '../core/secretSeal.ts';
 import { setupOf } from './appSetup.ts';
 
-const container = { source: { kind: 'registry', reference: 'busybox' }, hasOnlyOwnVariables: true };
+const container = { source: { kind: 'registry', reference: 'busybox' }, mounts: [], hasOnlyOwnVariables: true };
 const releases = [web, { ...web, container }].map((service, at) => ({
   number: at + 1,
   services: [service],
