@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import type { RequestListener } from 'node:http';
 import { expect, test } from 'vitest';
-import { ask, crash, http2To, Place, serve, toShop } from '../../../../test/fixtures/rigs/ingressRig.ts';
+import { ask, crash, http2To, Instance, Place, serve, toShop } from '../../../../test/fixtures/rigs/ingressRig.ts';
 
 const showId: RequestListener = ({ headers }, response) => {
   response.setHeader('x-selfman-instance', 'forged').write(headers['x-request-id']);
@@ -48,9 +48,10 @@ test('HTTP/2 has the id, and an application may answer with its own', async () =
 });
 
 test('a client cannot forge a field, or command a terminal', async () => {
-  const place = await serve(showId);
+  // Only a release that awaits its migration answers to such a name.
+  const place = await Place.start([await Instance.start(showId)], [{ hasUnknownNames: true }]);
   const headers = {
-    host: 'shop.test: id=1',
+    host: 'shop.a id=1',
     'user-agent': `"\t\x9b${'a'.repeat(999)}`,
     'x-request-id': 'a instance=b',
   };
@@ -60,6 +61,6 @@ test('a client cannot forge a field, or command a terminal', async () => {
   await expect.poll(() => place.accessLog).toMatch(/^[ -~]{1,400}\n$/);
   expect(place.accessLog).toContain(String.raw`GET /\x22 200`);
   expect(place.accessLog).toContain(
-    String.raw`host=shop.test:\x20id=1 instance=web.1 id=${id} bytes=36 agent="\x22\x09`,
+    String.raw`host=shop.a\x20id=1 instance=web.1 id=${id} bytes=36 agent="\x22\x09`,
   );
 });
