@@ -50,7 +50,8 @@ test('what a container writes outside volumes lasts until a restart (CONT-14)', 
   await eventually(async () => expect(await inWeb(look)).toBe(written));
 
   await bed.first.selfman('apps restart single', commandMsMax);
-  expect(await inWeb('ls /bin/cal /notes 2>&1')).toMatch(/notes: No such file.*\n\/bin\/cal$/);
+  await eventually(async () => expect(await inWeb('ls /notes 2>&1')).toContain('No such file'));
+  expect(await inWeb('ls /bin/cal')).toBe('/bin/cal');
 });
 
 test('a writable file and nested paths are kept (CONT-13)', { timeout: testMsMax }, async () => {
