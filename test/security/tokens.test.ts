@@ -122,7 +122,7 @@ test.each([
 test.each([
   [`--domain ${other}.example.org`, 'static: .', 'belongs to the application'],
   [`--domain www.${other}.example.org`, 'static: .', 'belongs to the application'],
-  [`--domain ${other}.apps.example.org`, 'static: .', 'leads to another application by its name'],
+  [`--domain ${other}.apps.example.org`, 'static: .', 'is named after another application'],
   ['--name shop-open', 'command: id, isolation: none', 'Only an administrator'],
   ['--name shop-open', 'command: id, local_ports: [25]', 'Only an administrator'],
 ])('a token takes no domain and weakens no isolation: deploy %s', async (options, settings, reason) => {

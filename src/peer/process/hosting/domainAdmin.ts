@@ -41,16 +41,15 @@ export class DomainAdmin {
     return success([...reports, ...inherited].sort((a, b) => a.address.localeCompare(b.address)));
   }
 
-  /** Says why these addresses would take an inherited name from another application. */
+  /** Says why these addresses may take a name from another application: an inherited one, or that below the base domain. */
   async takenByName(name: string, addresses: readonly Address[]): Promise<string | undefined> {
     const apps = await this.#store.apps();
     if (apps === undefined) return unreachable;
 
     const owners = ownersOf(apps);
     for (const address of addresses.filter((one) => ownerAt(owners, one) === undefined)) {
-      const other = apps.find((app) => app.name !== name && mayAnswer(app, address.domain));
-      if (other !== undefined)
-        return `${address.domain} leads to another application by its name. Deploy it once as a user`;
+      const other = apps.find((app) => app.name !== name && address.domain.startsWith(`${app.name}.`));
+      if (other !== undefined) return `${address.domain} is named after another application. Deploy it once as a user`;
     }
 
     return undefined;
@@ -93,13 +92,6 @@ export class DomainAdmin {
     const report = reportOf({ ...address, app: receiver }, recipientsOf([...others, done.value!]));
     return success({ ...report, ...(takenFrom !== undefined && takenFrom !== receiver && { takenFrom }) });
   }
-}
-
-function mayAnswer(app: App, domain: string): boolean {
-  const live = releaseOf(app, app.live);
-  if (live === undefined) return false;
-
-  return live.hasExplicitAccess ? (live.inheritedNames?.includes(domain) ?? false) : domain.startsWith(`${app.name}.`);
 }
 
 function inheritedReportsOf(app: App): readonly DomainReport[] {
