@@ -20,7 +20,7 @@ const volumeOf = async (app) => JSON.parse(await selfman('apps data --json')).fi
 const shell = async (app, line, seconds = 20) =>
   (
     await server.host.run(
-      `curl -sS --fail-with-body -m ${seconds} -H 'Host: ${app}.localhost' --data-raw '${line}' http://${hostAddress}:8001/cgi-bin/sh`,
+      `curl -sS --fail-with-body -m ${seconds} -H 'Host: ${app}.test' --data-raw '${line}' http://${hostAddress}:8001/cgi-bin/sh`,
     )
   ).trim();
 const background = (app, line) => shell(app, `{ ${line}; } < /dev/null > /dev/null 2>&1 &`);
@@ -45,7 +45,7 @@ beforeAll(async () => {
   const service = '{ image: busybox, ports: ["80"], volumes: ["data:/data"], mem_limit: 128m, init: true }';
   for (const app of apps) {
     await server.writeFiles(app, { 'compose.yaml': `services: { web: ${service} }\nvolumes: { data: {} }\n` });
-    await server.run(`selfman deploy ./${app}`);
+    await server.run(`selfman deploy ./${app} --domain ${app}.test`);
   }
 
   for (const [name, n] of Object.entries(others)) {
