@@ -40,6 +40,10 @@ test('what a container writes outside volumes lasts until a restart (CONT-14)', 
   expect(await peerOfWeb()).not.toBe(first);
   expect(await inWeb(`${look}; wc -l < /notes/lines`)).toBe(`${written}\n${lines}`);
 
+  await bed.first.selfman('domains add single.test single', commandMsMax);
+  await deployFiles(bed.first, 'single', single);
+  expect(await inWeb(look)).toBe(written);
+
   await bed.first.selfman('apps stop single');
   await bed.first.selfman('apps start single', commandMsMax);
   expect(await inWeb(look)).toBe(written);

@@ -106,7 +106,7 @@ export function bestPeerFor(snapshot: AppSnapshot, release: number, service: str
 }
 
 /** Returns the canary release, which has one instance of each service; 0 if there is none. */
-function canaryOf({ rollout, isStopped }: App): number {
+export function canaryOf({ rollout, isStopped }: App): number {
   const isTried = rollout?.phase === 'first' || rollout?.phase === 'judging';
 
   return !isStopped && isTried && !isHeldBack(rollout) ? rollout.to : 0;
@@ -142,7 +142,7 @@ function partOf(owner: PlacedApp, number: number, name: string): Part {
 /** Whether a service must not run twice at the same time. */
 export function isOnceIn(release: { readonly services: readonly StoredService[] }, service: StoredService): boolean {
   if (service.keep !== undefined) return true;
-  return service.instances.max === 1 && isWorker(service, release.services);
+  return service.instances.max === 1 && (service.layerSince !== undefined || isWorker(service, release.services));
 }
 
 /** The same after `selfman scale`, because one instance is only the default. */

@@ -31,9 +31,9 @@ export function layerVersionOf(
   app: App,
   { service, release, restarts }: Omit<Placement, 'id' | 'peer' | 'instead'>,
 ): string {
-  const since = releaseOf(app, release)?.services.find(({ name }) => name === service)?.unchangedSince;
+  const stored = releaseOf(app, release)?.services.find(({ name }) => name === service);
 
-  return `${since ?? release}.${restarts}`;
+  return `${stored?.layerSince ?? stored?.unchangedSince ?? release}.${restarts}`;
 }
 
 export function layerOrdersOf(

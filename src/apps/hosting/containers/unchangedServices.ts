@@ -7,25 +7,30 @@ type Content = Pick<Release, 'services' | 'secrets'>;
 
 /**
  * Returns the services of a new release, and marks the containers that keep running, such as a database beside a new
- * version of its application. `isSameSecret` compares two sealed values.
+ * version of its application, and those that keep their written layer. A step such as a migration runs again for each
+ * release. `isSameSecret` compares two sealed values.
  */
 export function withUnchanged(
   next: Content,
   live: Release | undefined,
   isSameSecret: (a: string, b: string) => boolean,
 ): readonly StoredService[] {
-  return next.services.map(({ unchangedSince: _outdated, ...service }) => {
+  return next.services.map(({ unchangedSince: _outdated, layerSince: _outdatedLayer, ...service }) => {
     const before = live?.services.find(({ name }) => name === service.name);
-    if (live === undefined || before === undefined || !canKeepRunning(next, service)) return service;
+    if (live === undefined || before === undefined || kindOf(service) !== 'container') return service;
 
-    const { unchangedSince = live.number, ...settings } = before;
     const hasSameSecrets = secretNamesOf(service).every((name) => {
       const [a, b] = [next, live].map(({ secrets }) => entryOf(secrets, name));
       return a === b || (!!a && !!b && isSameSecret(a, b));
     });
+    if (!hasSameSecrets || isStepIn(next, service)) return service;
 
-    const isSame = hasSameSecrets && textOf(settings) === textOf(service);
-    return isSame ? { ...service, unchangedSince } : service;
+    const { unchangedSince = live.number, layerSince, ...settings } = before;
+    if (canKeepRunning(next, service) && textOf(settings) === textOf(service))
+      return { ...service, unchangedSince, ...(layerSince && { layerSince }) };
+
+    const isSameContainer = service.instances.max === 1 && containerTextOf(settings) === containerTextOf(service);
+    return isSameContainer ? { ...service, layerSince: layerSince ?? unchangedSince } : service;
   });
 }
 
@@ -34,9 +39,12 @@ function textOf(service: StoredService): string {
   return JSON.stringify({ ...service, hasNoRestart: undefined, allowsPlainHttp: undefined });
 }
 
-/** Requests are counted by release, and a step such as a migration runs again for each. */
+/** CONT-14: Docker would not recreate a container for the settings of the ingress. */
+function containerTextOf(service: StoredService): string {
+  return textOf({ ...service, path: '', domains: [], extraAddresses: undefined, basicAuth: undefined });
+}
+
+/** Requests are counted by release. */
 function canKeepRunning(content: Content, service: StoredService): boolean {
-  return (
-    kindOf(service) === 'container' && !isPublic(service) && !isStepIn(content, service) && isOnceIn(content, service)
-  );
+  return !isPublic(service) && isOnceIn(content, service);
 }

@@ -16,7 +16,12 @@ function clusterWith(service = containerService('web')) {
   cluster.amend = (peer, report) => {
     const taken = Object.values(cluster.placed.layers ?? {}).filter(({ transfer }) => transfer?.to === peer);
     const layers = taken.map(({ name, transfer }) => ({ name, transfer: transfer.id, state: copy.state }));
-    const instances = report.instances.map((one) => (taken.length > 0 ? { ...one, state: 'starting' } : one));
+    const instances = report.instances.map((one) => ({
+      ...one,
+      // A container that keeps running passes to the next release.
+      release: cluster.placed.instances.find(({ id }) => id === one.id)?.release ?? one.release,
+      state: taken.length > 0 ? 'starting' : one.state,
+    }));
     return { ...report, containers, layers, instances };
   };
   deploy(cluster, service);
@@ -27,7 +32,7 @@ function clusterWith(service = containerService('web')) {
 function deploy(cluster, service) {
   const next = { services: [service], secrets: {} };
   cluster.deploy({ services: withUnchanged(next, releaseOf(cluster.app, cluster.app.live), () => false) });
-  cluster.run(20);
+  cluster.run(60);
 }
 
 const peersOf = ({ placed }) => placed.instances.map(({ peer }) => peer).join('');
@@ -124,12 +129,19 @@ test('a service waits for a peer that reboots during the copy', () => {
   expect(assignmentAt(cluster, peersOf(cluster)).layer).toBe(name);
 });
 
-test('a release that leaves the service alone keeps its layer', () => {
-  const { cluster, layer } = clusterWith(containerService('worker'));
+test.each([
+  ['worker', {}],
+  ['web', {}],
+  ['web', { domains: ['example.org'] }],
+])('a release that leaves the container of %s alone keeps its layer: %j', (name, change) => {
+  const { cluster, layer } = clusterWith(containerService(name));
   const before = layer();
 
-  deploy(cluster, containerService('worker'));
-  expect(layer()).toEqual(before);
+  for (const live of [2, 3]) {
+    deploy(cluster, { ...containerService(name), ...change });
+    expect([cluster.app.live, layer()]).toEqual([live, before]);
+    expect(assignmentAt(cluster, before.peer)).toMatchObject({ release: live, layer: before.name });
+  }
 });
 
 test.each([

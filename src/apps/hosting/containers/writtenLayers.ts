@@ -1,8 +1,8 @@
 /** CONT-14: the files that a single container has written outside its volumes follow it from peer to peer. */
-import { type App, baseOf, countOf, entryOf, releaseOf, wantedOf } from '../app.ts';
+import { type App, baseOf, countOf, entryOf, isSameIn, releaseOf, wantedOf } from '../app.ts';
 import type { AppPlacements, Host, LayerTransfer, Placement, WrittenLayer } from '../instance.ts';
 import { layerReturnMsMax } from '../limits.ts';
-import { type AppSnapshot, bestPeerFor } from '../placement.ts';
+import { type AppSnapshot, bestPeerFor, canaryOf } from '../placement.ts';
 import { releaseOfService } from '../points/guard.ts';
 import { restartsOf } from '../rollout/restarts.ts';
 import { kindOf, type StoredService } from '../service/index.ts';
@@ -104,7 +104,7 @@ function knownLayerOf(snapshot: AppSnapshot, { service, version }: Single): Writ
   return isTaken ? { name: layer.name, version, peer: layer.transfer.to } : layer;
 }
 
-/** A probe of a suspected peer is an additional instance, and no successor. */
+/** A canary and a probe of a suspected peer are additional instances, and no successors. */
 function ownInstances(
   { app, suspicionOf }: AppSnapshot,
   { service, release, version }: Single,
@@ -114,8 +114,10 @@ function ownInstances(
   const suspicion = suspicionOf?.(service.name, release);
   const probed = suspicion?.phase === 'probing' && suspicion.peer !== known?.peer ? suspicion.peer : undefined;
 
+  const isAdditional = (one: Placement): boolean => one.peer === probed || one.release === canaryOf(app);
+
   return instances.filter(
-    (one) => one.service === service.name && !one.isDone && one.peer !== probed && layerVersionOf(app, one) === version,
+    (one) => one.service === service.name && !one.isDone && !isAdditional(one) && layerVersionOf(app, one) === version,
   );
 }
 
@@ -126,7 +128,9 @@ function heldInstance(snapshot: AppSnapshot, single: Single, holder: Host): Plac
 
   const isReady = ({ id }: Placement): boolean =>
     holder.instances.some((one) => one.app === app.name && one.id === id && one.state === 'ready');
-  return ownInstances(snapshot, single, placed.instances, undefined).find(isReady);
+  const isCurrent = ({ release }: Placement): boolean => isSameIn(app, single.service.name, release, single.release);
+
+  return ownInstances(snapshot, single, placed.instances, undefined).find((one) => isCurrent(one) && isReady(one));
 }
 
 /** Returns the peer that is to get a layer before an instance is placed. That of a stopped service leaves a drained peer. */

@@ -50,6 +50,8 @@ export interface StoredService extends RequestLimits {
   readonly login?: StoreLogin | undefined;
   /** The earlier release whose instance keeps running, because nothing of this service has changed since. */
   readonly unchangedSince?: number | undefined;
+  /** The earlier release whose written layer its one container continues, because only its addresses may have changed. */
+  readonly layerSince?: number | undefined;
   /** Further host names under which containers reach it. */
   readonly aliases?: readonly string[] | undefined;
   /** The protocol at its port; missing: HTTP. */

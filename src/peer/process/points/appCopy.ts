@@ -45,12 +45,14 @@ export function copyOf(original: App, name: string, number: number, by: string):
 }
 
 function privateContentOf({ number: _number, atMs: _at, wasLive: _was, remembered: _options, ...release }: Release) {
-  const services = release.services.map(({ publicPorts: _ports, unchangedSince: _since, ...service }) => ({
-    ...service,
-    domains: [],
-    extraAddresses: undefined,
-    container: service.container && withoutPublishedPorts(service.container),
-  }));
+  const services = release.services.map(
+    ({ publicPorts: _ports, unchangedSince: _since, layerSince: _layer, ...service }) => ({
+      ...service,
+      domains: [],
+      extraAddresses: undefined,
+      container: service.container && withoutPublishedPorts(service.container),
+    }),
+  );
   const access = { inheritedNames: undefined, hasExplicitAccess: true } as const;
 
   return { ...release, services, changedSecrets: undefined, ...access };
