@@ -23,9 +23,10 @@ export function withoutPrivateFiles(app: DeployedApp): DeployedApp {
   const ofProject = files.filter((path) => !peerFolders.some((one) => isBelow(path, one)));
   const credentials = new Map(ofProject.map((path) => [path, credentialAt(join(folder, path))]));
 
-  // A program may need its private key, so only a site keeps it from clients.
+  // A program may need the other kinds, so only a site keeps those from clients.
   const leftOut = new Map<string, string>(peerFolders.map((path) => [path, 'the data folder of a peer']));
-  for (const [path, kind] of credentials) if (kind !== undefined && kind !== 'a private key') leftOut.set(path, kind);
+  for (const [path, kind] of credentials)
+    if (kind === 'a recovery file' || kind === 'a policy with credentials') leftOut.set(path, kind);
   checkNotNeeded(app, leftOut);
 
   const packed = ofProject.filter((path) => !leftOut.has(path));

@@ -8,9 +8,9 @@ export const recoveryFormat = 'selfman recovery 1';
 
 /** The names at the top level of a policy. */
 const policyGroup =
-  /^(goals|guardrails|loops|scrub|domain|sleep|commands|proxies|dns|maintenance|updates|backup|alerts)$/;
+  /^(goals|guardrails|loops|scrub|domain|sleep|commands|proxies|dns|maintenance|updates|backups?|alerts?)$/;
 
-export type Credential = 'a recovery file' | 'a policy with credentials' | 'a private key';
+export type Credential = 'a recovery file' | 'a policy with credentials' | 'a private key' | 'a file of services';
 
 /** A copy that an editor or a person has left beside a file. */
 const copyEnd = /(~|\.(bak|backup|old|orig|save|swp|tmp|\d+))+$/;
@@ -27,6 +27,7 @@ const meantForServer = [
   /^(docker-)?compose([.-].+)?\.ya?ml$/,
   /^selfman([.-].+)?\.ya?ml$/,
   /^(procfile|caddyfile|nginx\.conf|httpd\.conf|web\.config|htpasswd)$/,
+  /^env\.(production|prod|staging|development|dev|local)$|key.*\.der$/,
   /\.(env|p12|pfx|jks|keystore|kdbx|tfstate|tfvars)$/,
 ];
 
@@ -42,6 +43,13 @@ const serverProgram = /^(app|main|server|wsgi|manage)\.(py|rb|go)$|^config\.ru$/
 
 const privateKey = /-----BEGIN [A-Z ]*PRIVATE KEY( BLOCK)?-----[\s\S]{0,400}?[A-Za-z0-9+/]{40}|^PuTTY-User-Key-File-/;
 const recoveryFile = new RegExp(`format\\W+${recoveryFormat.replaceAll(' ', '\\s')}`);
+
+/** Notes may show the form of a recovery file, so only a whole password counts there. */
+const notes = /\.md$/;
+const recoveryPassword = /password\W+[\da-f]{32}/;
+
+/** A Compose file or an application file, whose variables are often passwords. */
+const fileOfServices = /^services *:[\s\S]*\b(image|build|command|static) *:/m;
 
 /** A setting of a policy whose value is a URL, which is often the password of its service. */
 const secretSetting = /^[\w\s.{#]*:.*\w:\/\/./m;
@@ -62,22 +70,28 @@ export function isServerScript(path: string): boolean {
 }
 
 export function mayHaveCredential(path: string, bytes: number): boolean {
-  return bytes <= credentialBytesMax && !asset.test(path.toLowerCase());
+  const name = path.toLowerCase();
+
+  return bytes <= credentialBytesMax && (!asset.test(name) || notes.test(name));
 }
 
 /** `latin1`: the bytes of a file, one for each character. Dropping the zeros also decodes UTF-16. */
 export function credentialIn(path: string, latin1: string): Credential | undefined {
   const text = latin1.replaceAll('\0', '').replace(/^[\xbb\xbf\xef\xfe\xff]+/, '');
 
-  if (recoveryFile.test(text.replaceAll('\xc2\xa0', ' '))) return 'a recovery file';
+  const isRecovery = recoveryFile.test(text.replaceAll('\xc2\xa0', ' '));
+  if (notes.test(path.toLowerCase())) return isRecovery && recoveryPassword.test(text) ? 'a recovery file' : undefined;
+  if (isRecovery) return 'a recovery file';
   if (privateKey.test(text)) return 'a private key';
-  return isPolicy(path, text) && secretSetting.test(text) ? 'a policy with credentials' : undefined;
+  if (isPolicy(path, text) && secretSetting.test(text)) return 'a policy with credentials';
+
+  return /\.ya?ml$/.test(plainNameOf(path)) && fileOfServices.test(text) ? 'a file of services' : undefined;
 }
 
 /** The settings of a program may have a block `backup` or `alerts` too, but among others. */
 function isPolicy(path: string, text: string): boolean {
   const groups = [...text.matchAll(/^([\w-]+)[\w.-]* *:/gm)].map(([, name]) => name!);
-  const hasSecretGroup = groups.some((name) => ['backup', 'alerts', 'dns'].includes(name));
+  const hasSecretGroup = groups.some((name) => /^(backups?|alerts?|dns)$/.test(name));
 
   return hasSecretGroup && (plainNameOf(path).includes('policy') || groups.every((name) => policyGroup.test(name)));
 }
