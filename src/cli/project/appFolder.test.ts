@@ -82,3 +82,10 @@ test('a line of a Procfile that cannot run is refused with its number', () => {
   write('Procfile', 'web: node server.js\nnode migrate.js\n');
   expect(() => appIn(folder)).toThrow(/^Procfile:2:1: Write NAME: COMMAND.*\n +2 \| node migrate\.js\n1 problem/);
 });
+
+test.each(['Selfman.yaml', 'selfman.yaml.txt', '.selfman.yaml', 'selfman (1).yml'])('%s is refused', (name) => {
+  write('index.html');
+  write(name, 'services: { web: { static: . } }');
+
+  expect(() => appIn(folder)).toThrow(`${name} is not read. Rename it to selfman.yaml.`);
+});

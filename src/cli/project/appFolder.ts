@@ -13,6 +13,7 @@ import {
   planFrom,
   withBuild,
 } from '../../apps/hosting/document/index.ts';
+import { attempt } from '../../foundation/base/index.ts';
 import { Exit } from '../core/exit.ts';
 import { textOf } from '../core/utf8.ts';
 import { filesIn, uncommittedIn } from './deployedFiles.ts';
@@ -21,6 +22,8 @@ import { LocalProject } from './localProject.ts';
 
 /** Names of an application file. The first one is written for new applications. */
 const appFileNames = ['selfman.yaml', 'selfman.yml'] as const;
+/** The same, as editors and browsers may save them. */
+const similarName = /^\.?selfman( copy| ?\(\d+\))?\.ya?ml(\.txt)?$/i;
 
 export interface AppFolder {
   readonly name: string;
@@ -107,6 +110,11 @@ export function appFileIn(folder: string): { readonly path: string; readonly isT
   const found = appFileNames.filter((name) => existsSync(join(folder, name)));
   if (found.length > 1)
     throw new Exit(2, `${resolve(folder)} has a ${found.join(' and a ')}. Remove one of them. Nothing was deployed.`);
+
+  // Without its file, a site would be deployed without its password.
+  const similar = found.length === 0 && attempt(() => readdirSync(folder))?.find((name) => similarName.test(name));
+  if (similar) throw new Exit(2, `${similar} is not read. Rename it to ${appFileNames[0]}. Nothing was deployed.`);
+
   return { path: join(folder, found[0] ?? appFileNames[0]), isThere: found.length > 0 };
 }
 

@@ -24,3 +24,11 @@ test('DOMAIN-4: a deployment names the inherited names that it drops', () => {
   expect(exposureWarnings(migrated, { services: [site] }).join()).toContain('no longer serves shop.example.com.');
   expect(exposureWarnings(old, { services: [site] }).join()).toContain('names that only begin with shop.');
 });
+
+test('a deployment names the service that loses its password', () => {
+  const guarded = { ...app, releases: [{ ...app.releases[0], services: [{ ...site, basicAuth: [{ name: 'ann' }] }] }] };
+
+  expect(exposureWarnings(guarded, { services: [site] }).join()).toContain(
+    'web no longer asks visitors for a password',
+  );
+});

@@ -30,14 +30,21 @@ function allAddressesIn(plan: Services): readonly Address[] {
   return [...addressesIn(plan), ...(plan.inheritedNames ?? []).map((domain) => ({ domain, path: rootPath }))];
 }
 
-/** Returns what a deployment closes. */
+/** Returns what a deployment closes, and what it opens. */
 export function exposureWarnings(app: App, next: Services): readonly string[] {
   const live = releaseOf(app, app.live);
   const hasUnknownNames = live !== undefined && !live.hasExplicitAccess && live.services.some(isPublic);
   const unknown = hasUnknownNames ? [`names that only begin with ${app.name}`] : [];
   const dropped = [...droppedByDeployment(app, next), ...unknown];
 
-  return dropped.length > 0 ? [`Warning: with this release ${app.name} no longer serves ${dropped.join(', ')}.`] : [];
+  const isGuarded = (name: string): boolean =>
+    live?.services.some((one) => one.name === name && one.basicAuth) ?? false;
+  const opened = next.services.filter((one) => isPublic(one) && !one.basicAuth && isGuarded(one.name));
+
+  return [
+    ...(dropped.length > 0 ? [`Warning: with this release ${app.name} no longer serves ${dropped.join(', ')}.`] : []),
+    ...opened.map(({ name }) => `Warning: with this release ${name} no longer asks visitors for a password.`),
+  ];
 }
 
 function portsIn({ services }: Services): readonly string[] {

@@ -13,7 +13,7 @@ const privateCopy = forbidden(
   'This site is a private copy. Its file can add a password with basic_auth, or open it with copies: { public: true }.',
 );
 const needsTls = forbidden(
-  'This site has a password, so it needs HTTPS. Its operator finds the next step with: selfman status',
+  "This site has a password, so it needs HTTPS. Its operator can run selfman certificate request, or name a proxy that ends TLS in the policy's proxies.",
 );
 const notForApps = forbidden('One application cannot reach another by its local name. Use its domain.');
 
