@@ -8,6 +8,7 @@ import { Registry } from '../fixtures/containers/registry.ts';
 import { testImage } from '../fixtures/containers/testImages.ts';
 import { bedForTest } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
+import { admitPort } from '../fixtures/testBed/firewall.ts';
 import { addMsMax, serversForTest, serversMsMax } from '../fixtures/testBed/serversForTest.ts';
 import { startWorld } from '../manual/tutorialWorld.ts';
 
@@ -105,7 +106,8 @@ test('with the commands of the README, only domains are public, and applications
     curl(`https://shop.example.org/?${new URLSearchParams({ url, host })}`);
   expect(await fromShop('http://127.0.0.1/', 'wiki.example.org')).toBe('308');
   expect(await fromShop('http://127.0.0.1/')).toBe('403');
-  for (const { address } of bed.machines) {
+  for (const { address, namespace } of bed.machines) {
+    admitPort(namespace, 80);
     expect(await fromShop(`http://${address}/`)).toBe('404');
     expect(await fromShop(`http://${address}:${toolPort}/`)).toMatch(/^ECONN/);
   }

@@ -95,6 +95,10 @@ mkdir 'tmp';
 symlink "usr/$_", $_ for qw(bin sbin lib lib64);
 attach(@$_) for @trees;
 
+# A user may mount /proc only while one without covers exists, and a machine that is a container covers parts of its own.
+mkdir '.proc';
+attempt('mount', 'proc', '.proc', 'proc', 0, 0);
+
 # Copies of the other mounts would keep their devices busy.
 call('pivot_root', '.', '.');
 call('umount2', '.', $MNT_DETACH);
