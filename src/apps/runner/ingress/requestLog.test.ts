@@ -60,7 +60,5 @@ test('a client cannot forge a field, or command a terminal', async () => {
   expect(id).toMatch(/^[\da-f-]{36}$/);
   await expect.poll(() => place.accessLog).toMatch(/^[ -~]{1,400}\n$/);
   expect(place.accessLog).toContain(String.raw`GET /\x22 200`);
-  expect(place.accessLog).toContain(
-    String.raw`host=shop.a\x20id=1 instance=web.1 id=${id} bytes=36 agent="\x22\x09`,
-  );
+  expect(place.accessLog).toContain(String.raw`host=shop.a\x20id=1 instance=web.1 id=${id} bytes=36 agent="\x22\x09`);
 });
