@@ -52,6 +52,8 @@ test('with the commands of the README, only domains are public, and applications
   timeout: serversMsMax,
 }, async () => {
   const bed = bedForTest({ hasVisitors: true });
+  for (const { namespace } of bed.machines) admitPort(namespace, 80);
+
   const world = await startWorld(bed);
   const registry = await new Registry(bed).start();
   await registry.push(await testImage('busybox'), 'busybox');
@@ -106,8 +108,7 @@ test('with the commands of the README, only domains are public, and applications
     curl(`https://shop.example.org/?${new URLSearchParams({ url, host })}`);
   expect(await fromShop('http://127.0.0.1/', 'wiki.example.org')).toBe('308');
   expect(await fromShop('http://127.0.0.1/')).toBe('403');
-  for (const { address, namespace } of bed.machines) {
-    admitPort(namespace, 80);
+  for (const { address } of bed.machines) {
     expect(await fromShop(`http://${address}/`)).toBe('404');
     expect(await fromShop(`http://${address}:${toolPort}/`)).toMatch(/^ECONN/);
   }
