@@ -1,4 +1,4 @@
-/** Who may reach an application from outside, and whether it reaches the outside. */
+/** The access rules of an application, for inbound requests and outbound connections. */
 import type { App, AppPlan, Release } from '../app.ts';
 import type { HostReport } from '../instance.ts';
 import { withFormerAccess } from '../migrations/formerAccess.ts';

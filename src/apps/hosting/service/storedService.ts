@@ -99,7 +99,7 @@ export interface StoredService extends RequestLimits {
   /** Time for an instance to become ready; missing: the default. */
   readonly startMs?: number | undefined;
   readonly isolation: 'any' | 'none';
-  /** What a process reaches on its machine besides its own services. Read it with `localPortsOf`. */
+  /** The local ports that a process may use besides its own services. Read it with `localPortsOf`. */
   readonly localPorts?: readonly LocalPort[] | undefined;
   /** The file for paths that do not exist, of a service with files; empty: 404. */
   readonly fallback: string;

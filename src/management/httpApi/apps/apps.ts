@@ -92,7 +92,7 @@ export interface AppReport {
     readonly engine?: 'postgres';
     /** The prefix of the keys of a Redis store. */
     readonly keyPrefix?: string;
-    /** What its processes reach on their machines besides their own services: ports, `link-local` or `all`. */
+    /** The local access of its processes besides their own services: ports, `link-local` or `all`. */
     readonly localPorts?: readonly (number | string)[];
     /** Its database or kept folder; missing without one, and until that exists. */
     readonly data?: DataReport;

@@ -56,8 +56,9 @@ export const tableRetryMs = 2_000;
 /** The pause between two reads of the open connections to a stopping container. */
 export const callerPollMs = 250;
 
-/** A written layer is copied again while its container serves, until a pass has less than this, or for so many passes. */
+/** The copy of a written layer is ready for its last pass when a pass has copied less than this. */
 export const layerRestBytes = 16 * 2 ** 20;
+/** The most passes while the container serves. */
 export const layerPassesMax = 3;
 /** The list of its files: about two million. */
 export const layerListBytesMax = 256 * 2 ** 20;

@@ -4,7 +4,7 @@ import type { Machine, NetworkPass } from '../../machine/index.ts';
 import { frontRedis } from '../../postgres/index.ts';
 import type { WorkloadInit, WorkloadTask } from '../../workload/index.ts';
 
-/** What a process may reach on its machine. `stores` replaces those of its task. */
+/** The local ports that a process may use. `stores` replaces those of its task. */
 export interface LocalAccess extends NetworkPass, Pick<WorkloadTask, 'stores'> {}
 
 /**
