@@ -14,6 +14,7 @@ import {
 } from '../links/index.ts';
 import { AccessGuard } from './auth/accessGuard.ts';
 import { type Denial, PasswordGuard } from './auth/passwordGuard.ts';
+import { ServedNames } from './auth/servedNames.ts';
 import type { Backend, Outcome } from './backend.ts';
 import { cookieFor } from './canaryRouting.ts';
 import { Certificates } from './certificates.ts';
@@ -34,7 +35,6 @@ import { type Ending, RequestOutcomes } from './requestOutcomes.ts';
 import { traceOf, withRequestId } from './requestTrace.ts';
 import { abortResponse, isOver } from './response.ts';
 import { type AddressRoute, hostNameOf, hostOf, isLocalName, RouteTable } from './routeTable.ts';
-import { ServedNames } from './servedNames.ts';
 import { Affinity, SessionTable } from './sessionAffinity.ts';
 import { type Choice, choose, chooseHere, isRemote, type Target } from './targetChoice.ts';
 import { TrustedProxies } from './trustedProxies.ts';

@@ -2,9 +2,9 @@
 
 export { clientPackageName } from './clientPackage.ts';
 export { confinementObstacle } from './confinementCheck.ts';
-export { isOfApplication } from './connectionOwner.ts';
 export { measureBytes, spaceOf } from './diskUsage.ts';
 export { ErrorTail } from './errorTail.ts';
+export { isOfApplication } from './firewall/connectionOwner.ts';
 export type { PublicSocket } from './firewall/localRules.ts';
 export type { NetworkPass } from './firewall/networkPass.ts';
 export type { OpenPorts } from './firewall/openPorts.ts';

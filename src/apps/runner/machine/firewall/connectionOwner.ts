@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import type { Socket } from 'node:net';
-import { isAppUid } from './isolation/appUsers.ts';
-import { loopbackHosts, loopbackPattern } from './ports.ts';
+import { isAppUid } from '../isolation/appUsers.ts';
+import { loopbackHosts, loopbackPattern } from '../ports.ts';
 
 /** A row of `/proc/net/tcp`: its address and port, the port of its partner, its user and its inode. */
 const rowPattern = /^ *\d+: (\w+):(\w+) \w+:(\w+) \w\w \S+ \S+ \S+ +(\d+) +\d+ (\d+) /gm;

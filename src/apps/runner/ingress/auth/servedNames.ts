@@ -1,7 +1,7 @@
 import { isIP } from 'node:net';
-import { isLoopback } from '../../../foundation/base/index.ts';
-import { type HostReport, inheritedNamesMax, type Route } from '../../hosting/index.ts';
-import { firstLabelOf, hostNameOf } from './routeTable.ts';
+import { isLoopback } from '../../../../foundation/base/index.ts';
+import { type HostReport, inheritedNamesMax, type Route } from '../../../hosting/index.ts';
+import { firstLabelOf, hostNameOf } from '../routeTable.ts';
 
 /** The interface by which the names reach their runner. */
 export interface ServedNamesHost {
