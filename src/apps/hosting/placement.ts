@@ -147,7 +147,14 @@ export function isOnceIn(release: { readonly services: readonly StoredService[] 
 
 /** The same after `selfman scale`, because one instance is only the default. */
 export function runsOnce(app: App, release: Release, service: StoredService): boolean {
-  return isOnceIn(release, { ...service, instances: requestedOf(app, service) });
+  const instances = requestedOf(app, service);
+
+  // CONT-14: a rollback returns to the release that began the layer.
+  const continuesLayer = ({ name, layerSince }: StoredService): boolean =>
+    name === service.name && layerSince === release.number;
+  if (instances.max === 1 && app.releases.some(({ services }) => services.some(continuesLayer))) return true;
+
+  return isOnceIn(release, { ...service, instances });
 }
 
 /** The placements that were decided so far. */

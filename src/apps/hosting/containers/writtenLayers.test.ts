@@ -144,6 +144,22 @@ test.each([
   }
 });
 
+test('a rollback keeps the layer of an unchanged container', () => {
+  const { cluster, layer } = clusterWith();
+  const before = layer();
+  deploy(cluster, containerService('web'));
+
+  const rollout = { ...cluster.app.rollout, to: 1, phase: 'replacing', rolledBackBy: 'ann', probation: undefined };
+  cluster.app = { ...cluster.app, rollout };
+  for (let second = 0; second < 60; second++) {
+    cluster.run(1);
+    expect(cluster.placed.instances.length).toBeLessThan(2);
+  }
+
+  expect([cluster.app.live, layer()]).toEqual([1, before]);
+  expect(assignmentAt(cluster, before.peer)).toMatchObject({ release: 1, layer: before.name });
+});
+
 test.each([
   ['a changed service', (cluster) => deploy(cluster, { ...containerService('web'), environment: { NEW: '1' } })],
   ['a restart', (cluster) => Object.assign(cluster, { app: { ...cluster.app, restarts: 1 } })],
