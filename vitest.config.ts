@@ -19,6 +19,8 @@ const isolated = [
   'src/peer/process/dns/*.test.ts',
   'src/peer/process/runtime/ownAddresses.test.ts',
   'src/apps/runner/folders/folderSync.test.ts',
+  // It replaces a module, which only code that is loaded afterwards sees.
+  'src/cli/core/authorityFile.test.ts',
   // Its handler turns on the promise hooks of Node for good, which changes stacks.
   'src/sdk/appSdk/app.test.ts',
   // These set a flag of V8 to collect garbage.
