@@ -3,10 +3,10 @@ import { Workflows } from '../../src/peer/process/workflows/index.ts';
 import { runWorkflow } from '../../src/simulator/hosting/workflowFaults/workflowRun.ts';
 import { writeFaults } from '../../src/simulator/hosting/workflowFaults/writeFaults.ts';
 
-/** The kinds that belong to the long tests, because their runs take minutes. */
+/** The kinds that have a file of their own, because they take as long as all others. */
 export const longKinds: readonly string[] = ['rehearsal', 'database-upgrade'];
 
-export const timeout = 600_000;
+const timeout = 600_000;
 
 /** Returns the problems of the runs, each with the number of the write that has met the fault. */
 async function problemsWith(kind, fault, writes) {
@@ -49,10 +49,6 @@ export function addWorkflowTests(kind) {
     reference = { ...(await runWorkflow(kind)), steps: spy.mock.calls.find(([one]) => one.kind === kind)[0].steps };
     spy.mockRestore();
   }, timeout);
-
-  test('has its whole effect without a fault', () => {
-    expect(reference).toMatchObject({ end: 'done', problems: [] });
-  });
 
   test.each(Object.keys(writeFaults))('is done or undone at each write: %s', { timeout }, async (fault) => {
     const { writes, steps } = reference;

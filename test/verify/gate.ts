@@ -1,4 +1,4 @@
-/** The long tests that every commit must pass. With the short tiers they must take less than 50 minutes on two cores. */
+/** The long tests that every commit must pass. With the short tiers they must take less than 50 minutes on two slow cores. */
 export const gateTests: readonly string[] = [
   // Journeys: deploy, upgrade from the last release, lose a machine, restore, recover from a total loss.
   'test/journeys/lifecycle.e2e.test.ts',

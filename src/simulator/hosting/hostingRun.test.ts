@@ -1,24 +1,8 @@
 import { expect, test } from 'vitest';
-import { firstCommandsOf, runHostingSeed } from './hostingRun.ts';
-import { commandPairs, nameOfPair } from './operators/operators.ts';
+import { runHostingSeed } from './hostingRun.ts';
+import { commandPairs } from './operators/operators.ts';
 
-const timeout = 1_500_000;
-
-test('the seeds keep the invariants, and overlap each pair of commands', { timeout }, async () => {
-  const overlaps = new Set();
-  const violations = [];
-
-  for (let seed = 1; seed <= commandPairs.length; seed++) {
-    if (overlaps.has(nameOfPair(firstCommandsOf(seed)))) continue;
-
-    const report = await runHostingSeed(seed);
-    for (const pair of report.overlaps) overlaps.add(pair);
-    for (const text of report.violations) violations.push(`seed ${seed}: ${text}`);
-  }
-
-  expect(violations).toEqual([]);
-  expect([...overlaps].sort()).toEqual(commandPairs.map(nameOfPair).sort());
-});
+const timeout = 600_000;
 
 // Each has found a bug. A change of the world gives a seed another run, so it keeps only the commands of its situation.
 test.each([

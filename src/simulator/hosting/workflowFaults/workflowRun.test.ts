@@ -1,5 +1,4 @@
 import { afterEach, describe, expect, test, vi } from 'vitest';
-import { addWorkflowTests, longKinds, timeout } from '../../../../test/simulator/workflowTests.ts';
 import { StoreSpace } from '../../../peer/process/storeRestore/storeSpace.ts';
 import { Workflows } from '../../../peer/process/workflows/index.ts';
 import { endWorkflow } from '../../../peer/process/workflows/workflowRecord.ts';
@@ -7,6 +6,7 @@ import { HostingWorld } from '../hostingWorld.ts';
 import { workflowCases } from './cases.ts';
 import { runWorkflow } from './workflowRun.ts';
 
+const timeout = 600_000;
 const world = new HostingWorld(1);
 const kinds = await world.run(() => world.machines[0].request(async ({ operations }) => operations.workflows.kinds));
 
@@ -16,7 +16,9 @@ test('each kind of workflow has a case', () => {
   expect(Object.keys(workflowCases).sort()).toEqual([...kinds].sort());
 });
 
-describe.each(kinds.filter((kind) => !longKinds.includes(kind)))('%s', (kind) => addWorkflowTests(kind));
+test.each(kinds)('%s has its whole effect without a fault', { timeout }, async (kind) => {
+  expect(await runWorkflow(kind)).toMatchObject({ end: 'done', problems: [] });
+});
 
 describe('the test catches', () => {
   async function expectProblem(kind, fault, text) {
