@@ -69,8 +69,6 @@ export async function runExperiments(bench, head, script) {
   /** Runs one experiment in this process. */
   async function runOne(name) {
     const isTypeScript = existsSync(new URL(`${name}.ts`, folder));
-    if (isTypeScript) await import('../scripts/strip-types.mjs');
-
     const { experiment } = await import(new URL(`${name}.${isTypeScript ? 'ts' : 'mjs'}`, folder).href);
     if (!isWhole) checkPart(name, experiment, values.part);
 

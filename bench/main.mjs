@@ -34,5 +34,4 @@ if (!names.includes(name)) {
 process.argv.splice(2, process.argv.length, ...rest);
 
 const isTypeScript = existsSync(new URL(`${name}.ts`, import.meta.url));
-if (isTypeScript) await import('../scripts/strip-types.mjs');
 await import(`./${name}.${isTypeScript ? 'ts' : 'mjs'}`);

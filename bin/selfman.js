@@ -3,6 +3,7 @@
 
 // The shell runs the second line, which is a comment for Node. A peer needs options of Node, and `env` of Alpine has no
 // `-S` to pass them. This file is in the repository, so that npm can link the command before the first build.
+import './checkNode.js';
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 

@@ -1,4 +1,5 @@
 // Makes the checkout ready: the right Node, the packages of the lockfile, the built program. Free of dependencies.
+import '../bin/checkNode.js';
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
@@ -23,12 +24,6 @@ function say(text) {
 function stop(text) {
   console.error(text);
   process.exit(1);
-}
-
-function checkNode() {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  if (major > 20 || (major === 20 && minor >= 19)) return;
-  stop(`Selfman needs Node 20.19 or later, and this is ${process.versions.node}: install a newer one and try again.`);
 }
 
 function fingerprint(paths) {
@@ -175,7 +170,6 @@ function copyPage(room) {
   }
 }
 
-checkNode();
 if (isForNpm) {
   if (!isBuilt()) {
     // Where npm has just installed the packages, they are there.

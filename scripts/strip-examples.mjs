@@ -1,5 +1,4 @@
-// Writes each TypeScript file of an example as JavaScript beside it. Node 20 runs no TypeScript, and no version of Node
-// runs it below node_modules.
+// Writes each TypeScript file of an example as JavaScript beside it. Node runs no TypeScript below node_modules.
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { transformSync } from 'rolldown/utils';

@@ -1,6 +1,4 @@
-import { importTestModule } from '../shared/testModule.mjs';
-
-const { LargeSystem } = await importTestModule('fixtures/rigs/largeSystem.ts');
+import { LargeSystem } from '../../test/fixtures/rigs/largeSystem.ts';
 
 const sizes = [
   { peers: 30, cellsPerPeer: 10, apps: 10 },

@@ -1,10 +1,8 @@
+import { builtCommit } from '../../test/fixtures/builtCommit.ts';
 import { requirePackages } from '../shared/packages.mjs';
-import { importTestModule } from '../shared/testModule.mjs';
 import { median } from '../store/lab.mjs';
 import { goal } from './deployedApps.mjs';
 import { deployWhere, withTestBed } from './testBedApp.mjs';
-
-const { builtCommit } = await importTestModule('fixtures/builtCommit.ts');
 
 const baseline = '5f65bcea';
 const connections = 32;

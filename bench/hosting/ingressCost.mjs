@@ -3,11 +3,10 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
+import { builtCommit } from '../../test/fixtures/builtCommit.ts';
 import { requirePackages } from '../shared/packages.mjs';
-import { importTestModule } from '../shared/testModule.mjs';
 import { DeployedApps, goal, pause } from './deployedApps.mjs';
 
-const { builtCommit } = await importTestModule('fixtures/builtCommit.ts');
 const released = '36fe1ad8';
 
 const connections = 32;

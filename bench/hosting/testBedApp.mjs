@@ -1,6 +1,5 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { importTestModule } from '../shared/testModule.mjs';
 
 /** Responds with the address of its machine. */
 const server = `const { address } = require('os').networkInterfaces().eth0[0];
@@ -8,7 +7,7 @@ require('http').createServer((request, response) => response.end(address)).liste
 
 /** Runs an experiment on a test bed, and removes the test bed whatever happens. */
 export async function withTestBed(layout, experiment) {
-  const { TestBed } = await importTestModule('fixtures/testBed/testBed.ts');
+  const { TestBed } = await import('../../test/fixtures/testBed/testBed.ts');
   const bed = new TestBed(layout);
 
   try {

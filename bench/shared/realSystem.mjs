@@ -1,9 +1,8 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
+import { Processes, pause, run, until } from '../../test/fixtures/peers/processes.ts';
 import { freePortsAt } from './freePorts.mjs';
-import { importTestModule } from './testModule.mjs';
 
-const { Processes, pause, run, until } = await importTestModule('fixtures/peers/processes.ts');
 const program = join(import.meta.dirname, '../../dist/cli/main.js');
 const pollMs = 250;
 const answerMsMax = 5_000;

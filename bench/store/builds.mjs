@@ -1,10 +1,8 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { builtCommit } from '../../test/fixtures/builtCommit.ts';
 import { printed, writeResult } from '../shared/report.mjs';
-import { importTestModule } from '../shared/testModule.mjs';
 import { Lab, machineOf, noteOf, summaries } from './lab.mjs';
-
-const { builtCommit } = await importTestModule('fixtures/builtCommit.ts');
 
 /**
  * Two runs of one program may differ for their whole duration, depending on what was compiled when. So both systems are

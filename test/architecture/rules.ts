@@ -32,6 +32,7 @@ type Report = (rule: string, text: string) => void;
 const impureNames = new Set([
   ...[
     'Date',
+    'Temporal',
     'Promise',
     'Intl',
     'WeakRef',

@@ -6,8 +6,10 @@ const cleanupMsMax = 60_000;
 
 /** Runs the drill for a test, without a new build. */
 export function runDrill(options: Readonly<Record<string, string | number>>): Promise<Outcome> {
-  const program = ['--import', './scripts/strip-types.mjs', 'test/drill/main.ts'];
   const words = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
 
-  return outcomeOf(process.execPath, [...program, ...words], { cwd: root, timeout: testMsMax - cleanupMsMax });
+  return outcomeOf(process.execPath, ['test/drill/main.ts', ...words], {
+    cwd: root,
+    timeout: testMsMax - cleanupMsMax,
+  });
 }

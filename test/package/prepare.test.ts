@@ -25,6 +25,7 @@ test.each([
     'package.json': '{}',
     'package-lock.json': JSON.stringify({ packages: { '': {}, ...locked } }),
     'node_modules/.package-lock.json': JSON.stringify({ packages: Object.fromEntries(installed) }),
+    'bin/checkNode.js': '',
     'scripts/bundle.mjs': '',
     'scripts/client-package.mjs': '',
     'scripts/strip-examples.mjs': '',

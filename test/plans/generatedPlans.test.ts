@@ -1,6 +1,6 @@
 /* Generated files: an accepted plan keeps each path that Docker keeps, and each guard still guards. */
 import { posix } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { parseDomainOption } from '../../src/apps/hosting/document/givenDomains.ts';
 import { parseAppFile, planSchema, readCompose } from '../../src/apps/hosting/document/index.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { type Bytes, bytesOfKey, fullRange, type Key, levelFor, type Range } from '../../src/foundation/base/index.ts';
 import type { AppliedEntry } from '../../src/simulator/observedState.ts';

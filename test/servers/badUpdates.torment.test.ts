@@ -17,13 +17,13 @@ const targets = names.map((name) => `root@${name}.example.org`).join(' ');
 /** Publishes a Node that tells its version, and runs nothing. Returns the options that name it. */
 async function publishBrokenNode({ folder, url }: Mirror): Promise<string> {
   const site = join(folder, 'broken');
-  const file = `node-v24.999.0-linux-${process.arch}.tar.gz`;
+  const file = `node-v26.999.0-linux-${process.arch}.tar.gz`;
   writeFiles(site, { 'node/bin/node': '#!/bin/sh\n[ "$1" = --version ]\n' });
-  mkdirSync(join(site, 'v24.999.0'));
-  await run('sh', ['-ec', `chmod +x node/bin/node; tar czf v24.999.0/${file} node`], undefined, site);
+  mkdirSync(join(site, 'v26.999.0'));
+  await run('sh', ['-ec', `chmod +x node/bin/node; tar czf v26.999.0/${file} node`], undefined, site);
 
   const hash = createHash('sha256')
-    .update(readFileSync(join(site, 'v24.999.0', file)))
+    .update(readFileSync(join(site, 'v26.999.0', file)))
     .digest('hex');
   writeFiles(site, { 'SHASUMS256.txt': `${hash}  ${file}\n` });
   return `--node-mirror ${url}/broken --node-checksums ${site}/SHASUMS256.txt`;
@@ -41,7 +41,7 @@ test('a broken runc, a Node that does not start and a machine that never returns
     return names.filter((_, i) => versions[i].includes('+update'));
   };
 
-  const earlier = await nodeSite('nodejs=24');
+  const earlier = await nodeSite('nodejs=26.2');
   symlinkSync(earlier, join(mirror.folder, 'earlier'));
   const withEarlierNode = `--node-mirror ${mirror.url}/earlier --node-checksums ${earlier}/SHASUMS256.txt`;
 
@@ -81,7 +81,7 @@ test('a broken runc, a Node that does not start and a machine that never returns
   await laptop.run('selfman status --wait');
 
   const changed = await laptop.run(`selfman machine update ${mirrorOptions}`, addMsMax);
-  expect(changed.match(/Debian 13 +26\./g)).toHaveLength(3);
+  expect(changed.match(/Debian 13 +26\.(?!2\.)/g)).toHaveLength(3);
 
   for (const name of names) server(name).returns = false;
   await publishUpdate(

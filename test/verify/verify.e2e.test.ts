@@ -11,7 +11,7 @@ import { outcomeOf } from '../fixtures/peers/processes.ts';
 /* Each case has a repository of its own, with `verify` and one test. */
 
 const file = 'test/sample.torment.test.ts';
-const command = ['--import', './scripts/strip-types.mjs', 'test/verify/main.ts', 'sample'];
+const command = ['test/verify/main.ts', 'sample'];
 const patience = { timeout: 60_000 };
 let folder: string;
 

@@ -13,7 +13,7 @@ export interface Instance {
 
 export type Store = Awaited<ReturnType<typeof connect>>['store'];
 
-const execArgv = ['--expose-gc', '--import', new URL('../../../scripts/strip-types.mjs', import.meta.url).href];
+const execArgv = ['--expose-gc'];
 
 /** Runs `use` with an instance in another process, which has the default heap of Node. */
 export async function withInstance<T>(

@@ -1,5 +1,5 @@
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the texts are templates of Compose
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { success } from '../../foundation/base/index.ts';
 import { asTemplate, expand, referencesIn } from './references.ts';

@@ -5,4 +5,4 @@ import { examineFolder } from '../../peer/process/index.ts';
 const path = process.argv[2] ?? '';
 // The parent takes an exit without a message for a damaged engine, so other errors are sent as messages.
 const examined = await examineFolder(path).catch((error: Error) => failure(`${path} cannot be read: ${error.message}`));
-process.send?.(examined, () => process.disconnect());
+process.send?.(examined, () => process.disconnect?.());

@@ -70,7 +70,7 @@ async function roundTrip(words: readonly string[], host: string, port: number): 
       if (!/^[-+:$*]/.test(chunk.toString('latin1', 0, 1))) fail(`${address} is not a Redis address. ${advice}`);
     });
 
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       reader.add(chunk);
       const reply = reader.take();
       if (reply === undefined) return;

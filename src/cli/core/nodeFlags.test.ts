@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempDisposableSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { expect, test } from 'vitest';
 import { nodeFlags } from './nodeFlags.ts';
 
@@ -15,17 +15,20 @@ test('the command starts a peer with the same options of Node as a cluster, in a
   expect(line).toBe(`//usr/bin/env true; ${start}; exec node "$0" "$@"`);
 });
 
-test('before the first build the command says what to run', () => {
-  const folder = mkdtempSync(join(tmpdir(), 'selfman-unbuilt-'));
-  try {
-    mkdirSync(join(folder, 'bin'));
-    writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
-    writeFileSync(join(folder, 'bin/selfman.js'), readFileSync(command), { mode: 0o755 });
-    symlinkSync('bin/selfman.js', join(folder, 'selfman'));
-    const { status, stderr } = spawnSync(join(folder, 'selfman'), ['status'], { encoding: 'utf8' });
-    expect(stderr).toBe(`Selfman is not built yet. Run "npm run build" in ${folder} and try again.\n`);
-    expect(status).toBe(1);
-  } finally {
-    rmSync(folder, { recursive: true });
-  }
+test.each([
+  ['before the first build', '>=26', /^Selfman is not built yet. Run "npm run build" in \S+ and try again.\n$/],
+  [
+    'on an older Node',
+    '>=100',
+    /^Selfman needs Node 100 or later, and this is [\d.]+: install a newer one and try again.\n$/,
+  ],
+])('%s the command says what to do', (_, node, sentence) => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'selfman-unbuilt-'));
+  cpSync(dirname(command), join(folder.path, 'bin'), { recursive: true });
+  writeFileSync(join(folder.path, 'package.json'), JSON.stringify({ type: 'module', engines: { node } }));
+  symlinkSync('bin/selfman.js', join(folder.path, 'selfman'));
+
+  const { status, stderr } = spawnSync(join(folder.path, 'selfman'), ['status'], { encoding: 'utf8' });
+  expect(stderr).toMatch(sentence);
+  expect(status).toBe(1);
 });

@@ -14,13 +14,16 @@ const program = fileURLToPath(new URL('./launcherMain.js', import.meta.url));
 const manifest = new URL('../../../package.json', import.meta.url);
 
 /**
- * Replaces this process by a launcher without the memory of a peer. Returns only if it cannot: before Node 22.15, with a
- * channel to a parent, which would close, and if npm has replaced the files of this version.
+ * Replaces this process by a launcher without the memory of a peer. Returns only if it cannot: with a channel to a
+ * parent, which would close, and if npm has replaced the files of this version.
  */
 export function becomeLeanLauncher(start: LauncherStart): void {
-  const { execve } = process as { execve?: (file: string, words: readonly string[], env: object) => never };
   const isInstalled = attempt(() => JSON.parse(readFileSync(manifest, 'utf8')).version) === version;
   if (process.connected || !isInstalled || ![program, process.execPath].every(existsSync)) return;
 
-  execve?.(process.execPath, [process.execPath, ...process.execArgv, program, JSON.stringify(start)], process.env);
+  process.execve?.(
+    process.execPath,
+    [process.execPath, ...process.execArgv, program, JSON.stringify(start)],
+    process.env,
+  );
 }

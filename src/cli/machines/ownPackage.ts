@@ -16,8 +16,8 @@ export async function packOwnProgram(): Promise<PackedProgram> {
   const { files } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { files: readonly string[] };
   const present = files.filter((file) => existsSync(join(root, file)));
 
-  const options = { cwd: root, prefix: 'package', gzip: true, portable: true, noMtime: true };
-  const bytes = await create(options, ['package.json', ...present]).concat();
+  const options = { cwd: root, prefix: 'package', gzip: true, portable: true, noMtime: true, strict: true };
+  const bytes = await new Response(create(options, ['package.json', ...present])).bytes();
 
   return { bytes, sha256: createHash('sha256').update(bytes).digest('hex') };
 }

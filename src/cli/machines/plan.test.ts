@@ -6,7 +6,7 @@ import type { Survey } from './survey.ts';
 
 const nodeHash = 'a'.repeat(64);
 const software = {
-  node: { mirror: officialMirror, checksums: `${nodeHash}  node-v24.0.0-linux-x64.tar.gz` },
+  node: { mirror: officialMirror, checksums: `${nodeHash}  node-v26.0.0-linux-x64.tar.gz` },
   version: '1.0.0',
   programHash: 'program',
 };

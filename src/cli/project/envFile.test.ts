@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { success } from '../../foundation/base/index.ts';
 import { parseEnvFile } from './envFile.ts';

@@ -23,20 +23,26 @@ export function releaseLine({ name, source, files }: DeployedApp, { length }: Bu
 
 /** The files as a packed archive: the same files give the same bytes. Throws if they are too large for a release. */
 export async function packed(folder: string, files: readonly string[]): Promise<Buffer> {
-  const chunks: Buffer[] = [];
+  const chunks: Uint8Array[] = [];
   let bytes = 0;
-  const options = { cwd: folder, gzip: true, portable: true, noDirRecurse: true, mtime: new Date(0) };
+  const options = { cwd: folder, gzip: true, portable: true, noDirRecurse: true, mtime: new Date(0), onwarn };
 
   // To tar a name that begins with @ is another archive.
   const paths = files.toSorted().map((file) => file.replace(/^@/, './@'));
   for await (const chunk of create(options, paths)) {
     bytes += chunk.length;
     // Bytes beyond the limit are only counted: the archive may not fit in memory.
-    if (bytes <= releaseBytesMax) chunks.push(Buffer.from(chunk));
+    if (bytes <= releaseBytesMax) chunks.push(chunk);
   }
 
   if (bytes > releaseBytesMax) throw new Exit(2, tooLarge(folder, files, bytes));
   return Buffer.concat(chunks);
+}
+
+/** `tar` would go on without a file that has vanished. */
+function onwarn(code: string, message: string): void {
+  if (code === 'TAR_ENTRY_ERROR')
+    throw new Exit(1, `Nothing was deployed, because a file cannot be packed: ${message}`);
 }
 
 function megabytes(bytes: number): string {

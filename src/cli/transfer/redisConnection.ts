@@ -97,7 +97,7 @@ export function exchange(socket: Socket, commands: readonly Words[]): Promise<re
     socket.setTimeout(replyMsMax, () => fail('no reply in time'));
     socket.on('error', (error) => fail(error.message));
     socket.on('close', () => fail('the connection was closed'));
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       reader.add(chunk);
       for (let reply = reader.take(); reply !== undefined; reply = reader.take()) replies.push(reply);
       if (replies.length >= commands.length) settle(() => resolve(replies));

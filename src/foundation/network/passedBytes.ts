@@ -7,7 +7,7 @@ let collector: NodeJS.GCFunction | undefined;
 
 /**
  * Counts a chunk that this process passes on, and frees such chunks in time. They take little of the heap, so V8 lets
- * them pile up: to 32 MB in Node 20, and to 64 MB in Node 26.
+ * them pile up: to 64 MB.
  */
 export function countPassedBytes(chunk: Uint8Array): void {
   passedBytes += chunk.length;

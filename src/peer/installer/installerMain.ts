@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { extract } from 'tar';
+import { extractSync } from 'tar';
 import { packageArchive, packageEntry } from '../folder/index.ts';
 import { copyDependencies, lostDependencies, manifestIn } from './dependencies.ts';
 import { errorLineIn } from './errorLine.ts';
@@ -11,14 +11,13 @@ import { firstRunMsMax, npmMsMax } from './limits.ts';
 const running = join(import.meta.dirname, '../../..');
 
 function installIn(folder: string, mayFetch: boolean): void {
-  extract({
+  extractSync({
     file: join(folder, packageArchive),
     cwd: folder,
-    sync: true,
     strict: true,
     preserveOwner: false,
     strip: 1,
-    onReadEntry: (entry) => {
+    onEntry: (entry) => {
       entry.path = entry.path.replace(/^\.\//, '');
     },
   });

@@ -30,34 +30,22 @@ export async function inspectPackage(
 }
 
 async function contentsOf(packed: Uint8Array): Promise<Contents> {
-  const { Parser } = await import('tar');
-  const manifest: Buffer[] = [];
+  const { entries } = await import('tar');
+  let manifest = '';
   let hasEntry = false;
-  let problem: Error | undefined;
-
-  const parser = new Parser({
-    strict: true,
-    onReadEntry(entry) {
-      const path = entry.path.replace(/^\.\//, '');
-      hasEntry ||= path === `package/${packageEntry}`;
-      if (path === 'package/package.json' && entry.size <= manifestBytesMax)
-        entry.on('data', (chunk) => manifest.push(chunk));
-      entry.resume();
-    },
-  });
-  parser.on('error', (error) => {
-    problem ??= error;
-  });
-
-  // Unlike the parser, zlib works in another thread, and notices a missing end.
   let unpackedBytes = 0;
+
+  // A pass of its own, because `tar` stops at the last entry, before the checksum of gzip.
   for await (const chunk of createGunzip().end(packed)) {
     unpackedBytes += chunk.length;
     if (unpackedBytes > unpackedBytesMax) throw new Error('it unpacks to more than 1 GiB');
-    parser.write(chunk);
   }
 
-  parser.end();
-  if (problem !== undefined) throw problem;
-  return { manifest: Buffer.concat(manifest).toString(), hasEntry, unpackedBytes };
+  for await (const entry of entries(packed, { strict: true })) {
+    const path = entry.path.replace(/^\.\//, '');
+    hasEntry ||= path === `package/${packageEntry}`;
+    if (path === 'package/package.json' && entry.size <= manifestBytesMax) manifest = await entry.text();
+  }
+
+  return { manifest, hasEntry, unpackedBytes };
 }

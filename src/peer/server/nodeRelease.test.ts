@@ -26,7 +26,7 @@ test('the checksums of another release select its version, and the archive for g
 test.each([
   ['riscv64', pinnedChecksums, 'amd64 or arm64'],
   ['aarch64', `${hash}  node-v26.1.0-linux-x64.tar.gz`, 'no line for linux-arm64'],
-  ['x86_64', `${hash}  node-v20.9.0-linux-x64.tar.gz`, 'Use 20.19.0 or later'],
+  ['x86_64', `${hash}  node-v20.9.0-linux-x64.tar.gz`, 'Use 26.0.0 or later'],
 ])('%s is refused without a fitting archive', (architecture, checksums, reason) => {
   expect(nodeArchive({ mirror: officialMirror, checksums }, architecture)).toEqual({
     ok: false,

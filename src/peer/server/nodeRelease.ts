@@ -11,7 +11,7 @@ export const pinnedChecksums = `
 `;
 
 /** As `engines` in package.json. */
-const oldestVersion = '20.19.0';
+const oldestVersion = '26.0.0';
 
 const platforms = new Map([
   ['x86_64', 'linux-x64'],

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { TestGateway } from '../../../test/fixtures/rigs/testGateway.ts';
 import { bytesOfText, textOfBytes } from '../../foundation/base/index.ts';

@@ -24,7 +24,7 @@ let installed = { Date, setTimeout };
 /** Returns the function that ends this use. Simulations may overlap. */
 export function useVirtualGlobals(): () => void {
   if (users++ === 0) {
-    restorers = [...replaceClocks(), ...replaceTimers(), ...replaceRandomness(), replaceDigest()];
+    restorers = [...replaceClocks(), ...replaceTemporal(), ...replaceTimers(), ...replaceRandomness(), replaceDigest()];
     installed = { Date, setTimeout };
     syncBuiltinESMExports();
   }
@@ -91,6 +91,22 @@ function replaceClocks(): (() => void)[] {
     replace(performance, 'now', ({ scheduler }) => scheduler.elapsedMs),
     install(globalThis, 'Date', { construct, apply: () => new Date().toString() }),
     define(Date.prototype, 'constructor', Date),
+  ];
+}
+
+function replaceTemporal(): (() => void)[] {
+  const { Now } = Temporal;
+  const instant = ({ scheduler }: VirtualProcess): Temporal.Instant =>
+    Temporal.Instant.fromEpochMilliseconds(scheduler.nowMs);
+  const zoned = (process: VirtualProcess, zone: Temporal.TimeZoneLike = Now.timeZoneId()): Temporal.ZonedDateTime =>
+    instant(process).toZonedDateTimeISO(zone);
+
+  return [
+    replace(Now, 'instant', instant),
+    replace(Now, 'zonedDateTimeISO', zoned),
+    replace(Now, 'plainDateTimeISO', (process, zone) => zoned(process, zone).toPlainDateTime()),
+    replace(Now, 'plainDateISO', (process, zone) => zoned(process, zone).toPlainDate()),
+    replace(Now, 'plainTimeISO', (process, zone) => zoned(process, zone).toPlainTime()),
   ];
 }
 

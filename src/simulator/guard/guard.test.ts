@@ -9,6 +9,8 @@ const escapes: readonly (readonly [what: string, reach: () => unknown])[] = [
   ['Date.now', () => Date.now()],
   ['new Date', () => new Date()],
   ['Date', () => Date()],
+  ['Temporal.Now.instant', () => Temporal.Now.instant()],
+  ['Temporal.Now.plainDateISO', () => Temporal.Now.plainDateISO()],
   ['Math.random', () => Math.random()],
   ['performance.now', () => performance.now()],
   ['crypto.randomUUID', () => crypto.randomUUID()],

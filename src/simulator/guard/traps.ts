@@ -29,6 +29,7 @@ function globals(): Place[] {
     names.map((name) => [label === '' ? name : `${label}.${name}`, holder, name]);
   return [
     ...of('Date', Date, ['now']),
+    ...of('Temporal.Now', Temporal.Now, Object.getOwnPropertyNames(Temporal.Now)),
     ...of('Math', Math, ['random']),
     ...of('performance', performance, ['now']),
     ...of('crypto', globalThis.crypto, ['randomUUID', 'getRandomValues']),

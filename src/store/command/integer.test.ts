@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bytesOfText, encode, parse } from '../../foundation/base/index.ts';
 import { addIntegers, integer, integerOf, parseInteger } from './integer.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { anyCollectionCommand } from '../../../test/fixtures/store/anyCollectionCommand.ts';
 import { anyCommand } from '../../../test/fixtures/store/anyCommand.ts';

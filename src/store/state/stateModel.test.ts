@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyCommand } from '../../../test/fixtures/store/anyCommand.ts';
 import { mayMove, momentOf } from '../../../test/fixtures/store/expiryModel.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { nobleCryptography as noble } from '../client/index.ts';
 import { announce, isAuthentic, isPieceOf, pieceBytes, piecesOf, readAnnouncement } from './index.ts';

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { Readable } from 'node:stream';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { escapeHtml } from '../web/html.ts';
 import type { ImportedRevision } from '../wiki.ts';
 import { DumpError } from './dumpError.ts';

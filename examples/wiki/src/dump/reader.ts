@@ -1,4 +1,4 @@
-import sax from 'sax';
+import { parser, type Tag } from 'sax';
 import { limits } from '../limits.ts';
 import type { Keywords } from '../storage.ts';
 import type { ImportedRevision } from '../wiki.ts';
@@ -38,7 +38,7 @@ interface Field {
 class DumpParser {
   readonly revisions: ImportedRevision[] = [];
   isComplete = false;
-  readonly #sax = sax.parser(true, { position: true });
+  readonly #sax = parser(true, { position: true });
   readonly #path: string[] = [];
   /** By path without the root, such as `page/title`. */
   readonly #fields = new Map<string, Field>();
@@ -49,7 +49,7 @@ class DumpParser {
     this.#sax.onerror = (error) => {
       throw error;
     };
-    this.#sax.onopentag = (tag) => this.#open(tag as sax.Tag);
+    this.#sax.onopentag = (tag) => this.#open(tag as Tag);
     this.#sax.onclosetag = () => this.#close();
     this.#sax.ontext = this.#sax.oncdata = (text) => {
       if (this.#current) this.#current.text += text.slice(0, fieldLengthMax - this.#current.text.length);
@@ -65,7 +65,7 @@ class DumpParser {
     return `in line ${this.#sax.line + 1}${title ? `, in the page ${JSON.stringify(title)}` : ''}`;
   }
 
-  #open({ name, attributes }: sax.Tag): void {
+  #open({ name, attributes }: Tag): void {
     if (this.#path.length === 0 && (name !== 'mediawiki' || !['0.10', '0.11'].includes(attributes.version ?? '')))
       throw new DumpError('The input is not a MediaWiki export of version 0.10 or 0.11.');
     if (this.#path.push(name) > depthMax) throw new Error('the elements are nested too deeply');

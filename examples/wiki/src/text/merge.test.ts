@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { merge } from './merge.ts';
 
 const runs = { seed: 41, numRuns: 2_000 };

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { textOfProblem } from '../../../management/autopilot/document/index.ts';
 import type { ServiceKind } from '../service/index.ts';

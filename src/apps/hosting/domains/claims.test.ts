@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { web } from '../../../../test/fixtures/rigs/appCluster.ts';
 import { type App, newApp } from '../app.ts';

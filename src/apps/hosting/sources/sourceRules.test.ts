@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { newApp } from '../app.ts';
 import { broughtBack, removed } from '../removal.ts';

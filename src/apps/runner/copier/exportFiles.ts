@@ -1,13 +1,13 @@
 import { isUtf8 } from 'node:buffer';
 import { chmodSync, constants, linkSync, lstatSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { lossText, type OnLoss, readAttributes, writeAttributes } from './attributes.ts';
 import { FileTree, textOf } from './fileTree.ts';
 import type { Link, Request } from './messages.ts';
 import { Receiver } from './receiving/receiver.ts';
 import { filesName } from './receiving/storedUpdate.ts';
 import { Sender } from './sending/sender.ts';
-import { type Connection, loadDriver } from './sqlite/driver.ts';
 import { hasSqliteHeader } from './sqlite/sqliteFormat.ts';
 
 /** Others, such as capabilities, would give the files of an application rights on the machine of the client. */
@@ -90,16 +90,11 @@ function copyAttributes(source: FileTree, copy: FileTree, paths: readonly string
 
 /** Makes a database one file, because people pass it on without its log. */
 function applyLog(path: string): void {
-  let connection: Connection | undefined;
-
   try {
-    const Database = loadDriver();
-    connection = new Database(path);
+    using connection = new DatabaseSync(path);
     connection.exec('pragma schema_version');
   } catch {
     // The log stays beside the database.
-  } finally {
-    connection?.close();
   }
 }
 

@@ -10,5 +10,4 @@ export { suspendMsMax } from './limits.ts';
 export type { Coverage, Status } from './messages.ts';
 export { ownersVariable } from './owners.ts';
 export { filesName } from './receiving/storedUpdate.ts';
-export { sqlitePackage } from './sqlite/driver.ts';
 export type { Filling } from './volumes/filling.ts';

@@ -1,10 +1,9 @@
-import { chmodSync, cpSync, existsSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
-import { dirname, join } from 'node:path';
+import { chmodSync, cpSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import { attempt, shellWord } from '../../../foundation/base/index.ts';
-import { type Status, sqlitePackage } from '../copier/index.ts';
+import type { Status } from '../copier/index.ts';
 import type { StoreFolder } from '../data/index.ts';
 import { errorTailBytesMax, type Machine, type Owner, type ProcessGroup } from '../machine/index.ts';
 import { problemLengthMax } from './limits.ts';
@@ -132,25 +131,10 @@ export function installCopier(provided: string): string {
       filter: (path) => statSync(path).isDirectory() || path.endsWith('.js'),
     });
     writeFileSync(join(target, 'package.json'), '{ "type": "module" }');
-    if (!('sqlite' in process.versions)) installDriver(join(target, 'node_modules'));
     makeReadable(target);
     installed.add(target);
   }
   return target;
-}
-
-/** Without the optional driver, the databases in a backup cannot be checked. */
-function installDriver(packages: string): void {
-  const main = attempt(() => createRequire(import.meta.url).resolve(sqlitePackage));
-  if (main === undefined) return;
-
-  const source = join(dirname(main), '..');
-  for (const part of ['package.json', 'dist', `prebuilds/${process.platform}-${process.arch}`, 'build/Release'])
-    if (existsSync(join(source, part)))
-      cpSync(join(source, part), join(packages, sqlitePackage, part), { recursive: true });
-
-  const loader = dirname(createRequire(main).resolve('node-gyp-build'));
-  cpSync(loader, join(packages, 'node-gyp-build'), { recursive: true });
 }
 
 function makeReadable(path: string): void {

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ask, certificate, Instance, Place, route } from '../../../../test/fixtures/rigs/ingressRig.ts';
 import { cloudflareNetworks } from '../links/cloudflareNetworks.ts';

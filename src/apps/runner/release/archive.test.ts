@@ -1,7 +1,17 @@
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, readlinkSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  chmodSync,
+  mkdirSync,
+  mkdtempDisposableSync,
+  mkdtempSync,
+  readdirSync,
+  readlinkSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { create, Header, list } from 'tar';
+import { create, Header, list, WriteEntry } from 'tar';
 import { expect, onTestFinished, test } from 'vitest';
 import { pack, unpack } from './archive.ts';
 
@@ -19,7 +29,7 @@ test('unpacked files are private and lose special mode bits, and packed ones are
   expect(modes).toEqual([0o700, 0o700, 0o700, 0o600]);
   writeFileSync(file, await pack(release, 2 ** 20));
   const packed: Record<string, number | undefined> = {};
-  await list({ file, onReadEntry: ({ path, mode }) => void (packed[path] = mode) });
+  await list({ file, onEntry: ({ path, mode }) => void (packed[path] = mode) });
   expect(packed).toEqual({ './': 0o755, './bin/': 0o755, './bin/id': 0o755, './text': 0o644 });
   await expect(unpack(Buffer.from('no archive'.repeat(200)), release)).rejects.toThrow();
 });
@@ -37,4 +47,11 @@ test('links keep their targets, and nothing is written through one', async () =>
 
   expect(readlinkSync(join(folder, 'release/a'))).toBe(folder);
   expect(readdirSync(folder)).toEqual(['release']);
+});
+
+test('a file that cannot be written fails the unpacking', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'selfman-archive-'));
+  const archive = create({}, [new WriteEntry({ path: 'x'.repeat(300) }, 'content')]);
+
+  await expect(unpack(await new Response(archive).bytes(), folder.path)).rejects.toThrow('ENAMETOOLONG');
 });

@@ -1,5 +1,3 @@
-import { createReadStream } from 'node:fs';
-import { Readable } from 'node:stream';
 import type { ReadEntry } from 'tar';
 import { makePrivate, privateDirectoryMode, privateFileMode } from '../machine/index.ts';
 import { addLink } from './archiveLinks.ts';
@@ -12,6 +10,11 @@ function isExecutable(mode = 0): boolean {
   return (mode & 0o111) !== 0;
 }
 
+/** `tar` only warns about a file that it cannot read or write, as on a full disk, and goes on without it. */
+function throwFileError(_code: string, _message: string, cause: object): void {
+  if ('syscall' in cause) throw cause;
+}
+
 /** Unpacks a release, given as its path or its bytes. Its owners and special mode bits are dropped. */
 export async function unpack(archive: string | Uint8Array, folder: string): Promise<void> {
   // Loaded on demand: most peers never need it.
@@ -20,19 +23,15 @@ export async function unpack(archive: string | Uint8Array, folder: string): Prom
 
   // `tar` would change or drop the links that lead out of the folder, such as the one to a program of the system.
   const links = new Map<string, string>();
-  const filter = (path: string, entry: unknown): boolean => {
-    const read = entry as ReadEntry;
-    read.mode = read.type === 'Directory' || isExecutable(read.mode) ? privateDirectoryMode : privateFileMode;
-    if (read.type === 'SymbolicLink') links.set(path, read.linkpath!);
-    return read.type !== 'SymbolicLink';
+  const filter = (path: string, entry: ReadEntry): boolean => {
+    entry.mode = entry.type === 'Directory' || isExecutable(entry.mode) ? privateDirectoryMode : privateFileMode;
+    if (entry.type === 'SymbolicLink') links.set(path, entry.linkpath!);
+    return entry.type !== 'SymbolicLink';
   };
 
-  const source = typeof archive === 'string' ? createReadStream(archive) : Readable.from([Buffer.from(archive)]);
-  await new Promise((resolve, reject) => {
-    const target = extract({ cwd: folder, preserveOwner: false, dmode: privateDirectoryMode, filter });
-    target.once('close', resolve).on('error', reject);
-    source.on('error', reject).pipe(target as unknown as NodeJS.WritableStream);
-  });
+  const source = typeof archive === 'string' ? { file: archive } : { input: archive };
+  const options = { cwd: folder, preserveOwner: false, dmode: privateDirectoryMode, filter, onwarn: throwFileError };
+  await extract({ ...source, ...options });
 
   for (const [path, target] of links) addLink(folder, path, target);
   dropClientDependency(folder);
@@ -47,18 +46,19 @@ export async function pack(folder: string, bytesMax: number): Promise<Uint8Array
       gzip: true,
       portable: true,
       filter: (path) => !leftOut.test(path),
+      onwarn: throwFileError,
       // Peers of version 0.3 keep the modes, and run the program as another user.
-      onWriteEntry: ({ stat }) => {
-        if (stat !== undefined) stat.mode |= isExecutable(stat.mode) ? 0o755 : 0o644;
+      onWriteEntry: (entry) => {
+        entry.mode = entry.mode! | (isExecutable(entry.mode) ? 0o755 : 0o644);
       },
     },
     ['.'],
   );
 
-  const chunks: Buffer[] = [];
+  const chunks: Uint8Array[] = [];
   let bytes = 0;
   for await (const chunk of archive) {
-    chunks.push(Buffer.from(chunk));
+    chunks.push(chunk);
     bytes += chunk.length;
     if (bytes > bytesMax) break;
   }

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { frameBytesMax } from '../../world/index.ts';
 import { formatPreamble, parsePreamble, preambleStart } from './preamble.ts';

@@ -140,7 +140,7 @@ export class Bucket {
       method,
       headers: Object.fromEntries(signed),
       body: body ?? null,
-      signal: this.#signal,
+      signal: this.#signal ?? null,
     });
   }
 }

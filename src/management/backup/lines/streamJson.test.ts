@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { idOf, idPartMax, type StreamItem } from '../../../store/command/index.ts';
 import { jsonLineOf, parseJsonLine } from './jsonLine.ts';

@@ -1,6 +1,6 @@
-import { type ClientRequest, type IncomingMessage, request as plainRequest } from 'node:http';
+import { type ClientRequest, request as plainRequest } from 'node:http';
 import { request } from 'node:https';
-import type { Readable } from 'node:stream';
+import { Readable } from 'node:stream';
 import { trusting } from '../../../foundation/security/index.ts';
 
 /** The credentials of a client of a system with TLS, and the authority by which it verifies the peers. */
@@ -71,24 +71,9 @@ export function responseTo(sent: ClientRequest): Promise<Response> {
       // Otherwise its connection would never be free for the next request.
       if (isEmpty) response.resume();
 
-      const content = isEmpty ? null : bodyOf(response);
+      const content = isEmpty ? null : Readable.toWeb(response);
       const names = Object.entries(response.headers).map(([name, value]): [string, string] => [name, String(value)]);
       resolve(new Response(content, { status: response.statusCode ?? 500, headers: names }));
     });
-  });
-}
-
-/** Reads only as fast as the consumer does. `Readable.toWeb` of Node 20 buffers thousands of chunks. */
-function bodyOf(response: IncomingMessage): ReadableStream<Uint8Array> {
-  const chunks = response[Symbol.asyncIterator]();
-  return new ReadableStream({
-    async pull(controller) {
-      const { done, value } = await chunks.next();
-      if (done) controller.close();
-      else controller.enqueue(value);
-    },
-    cancel() {
-      response.destroy();
-    },
   });
 }

@@ -71,7 +71,7 @@ export function relayCommands(
     socket.on('error', (error) => fail(`The Redis port does not answer: ${error.message}`));
     socket.on('close', () => fail('The Redis port closed the connection'));
 
-    socket.on('data', (chunk) => {
+    socket.on('data', (chunk: Buffer) => {
       bytes += chunk.length;
       if (bytes > relayedBytesMax) return fail(tooLarge);
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bytesOfText, type Key, keyOfBytes } from '../../../foundation/base/index.ts';
 import { keyOfText, textOfKey } from './keyText.ts';

@@ -577,7 +577,7 @@ async function hashOf(packed: Uint8Array): Promise<Result<string, string>> {
   if (packed.length > releaseBytesMax)
     return failure(`the files are larger than ${releaseBytesMax / 1_048_576} MB when they are packed`);
 
-  return success(Buffer.from(await subtle.digest('SHA-256', packed)).toString('hex'));
+  return success(Buffer.from(await subtle.digest('SHA-256', packed as Uint8Array<ArrayBuffer>)).toString('hex'));
 }
 
 /** The release that serves, or the one that is replacing it. POINT-4: a change of settings starts no older image. */

@@ -82,7 +82,9 @@ export class ClientPlans {
       return success({ files: {} });
 
     const packed = await store.readFiles(release.files);
-    return packed === undefined ? failure(unreachable) : success({ files: await onlyComposeFileIn(packed) });
+    if (packed === undefined) return failure(unreachable);
+
+    return success({ files: await onlyComposeFileIn(packed).catch(() => ({})) });
   }
 
   #planFiles(app: string, request: FilesRequest, rights: DeployRights, left: AbortSignal): Promise<Planned> {
@@ -116,22 +118,15 @@ type KeyedPlan = Planned & Pick<PlanReport, 'deployKey'>;
 
 async function onlyComposeFileIn(packed: Uint8Array): Promise<FilesRequest['files']> {
   // Loaded on demand: most peers never need it.
-  const { Parser } = await import('tar');
-  const paths: string[] = [];
-  const chunks: Buffer[] = [];
+  const { entries } = await import('tar');
+  let files: FilesRequest['files'] | undefined;
 
-  await new Promise((resolve) => {
-    const parser = new Parser({
-      onReadEntry: (entry) => {
-        paths.push(entry.path);
-        if (paths.length === 1 && entry.size <= sourceRequestBytesMax) entry.on('data', (chunk) => chunks.push(chunk));
-        else parser.abort(new Error('it has other files'));
-      },
-    });
+  for await (const entry of entries(packed, { strict: true })) {
+    const isComposeFile = composeFileNames.some((name) => name === entry.path);
+    if (files !== undefined || !isComposeFile || entry.size === 0 || entry.size > sourceRequestBytesMax) return {};
 
-    parser.on('end', resolve).on('error', resolve).end(Buffer.from(packed));
-  });
+    files = { [entry.path]: await entry.text() };
+  }
 
-  const isComposeFile = paths.length === 1 && chunks.length > 0 && composeFileNames.some((name) => name === paths[0]);
-  return isComposeFile ? { [paths[0]!]: String(Buffer.concat(chunks)) } : {};
+  return files ?? {};
 }

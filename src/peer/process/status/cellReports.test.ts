@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type PeerInfo, PeersWithoutData, PeerVersions, type View } from '../../../foundation/membership/index.ts';
 import { type CellHint, sharedDomains } from '../../../store/cell/index.ts';

@@ -39,7 +39,9 @@ export class PeerThread {
 
     this.#worker = new Worker(new URL('../threadMain.js', import.meta.url), { workerData });
     this.#worker.on('message', (word: ThreadEvent) => this.#hear(word));
-    this.#worker.on('error', (error) => this.#end({ kind: 'failed', reason: `its thread died: ${error.message}` }));
+    this.#worker.on('error', (error: Error) =>
+      this.#end({ kind: 'failed', reason: `its thread died: ${error.message}` }),
+    );
     this.#gone = new Promise((resolve) => {
       this.#worker.once('exit', () => {
         this.#end({ kind: 'failed', reason: 'its thread ended' });

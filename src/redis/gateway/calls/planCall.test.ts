@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { put } from '../../../../test/fixtures/rigs/servingSystem.ts';
 import { type TestClient, TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type TestClient, TestGateway } from '../../../../test/fixtures/rigs/testGateway.ts';
 import { deafMsMax, outputBytesMax, pauseBytes, requestsMax } from '../limits.ts';

@@ -166,6 +166,8 @@ test('streams in a handler take no time, and dates keep their class', () =>
     await orders.get('a').pay();
 
     expect([Date.now(), before]).toEqual([beforeMs, new Date(beforeMs).toString()]);
+    expect(Temporal.Now.instant().epochMilliseconds).toBe(beforeMs);
+    expect(Temporal.Now.plainDateISO('UTC').toString()).toBe(new Date(beforeMs).toISOString().slice(0, 10));
     expect(new Date().constructor).toBe(Date);
   }));
 

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bytesOfText, concatBytes, keyIn, keyOfBytes } from '../../../foundation/base/index.ts';
 import { type RespFrame, RespFrames } from './resp.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { elementRows, membersOf, namesFrom, sadd } from '../../../../test/fixtures/store/collectionCommands.ts';
 import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';

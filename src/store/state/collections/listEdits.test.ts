@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyListEdit } from '../../../../test/fixtures/store/anyListCommand.ts';
 import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';

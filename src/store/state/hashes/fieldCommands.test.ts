@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anyFieldCommand, forgedName } from '../../../../test/fixtures/store/anyFieldCommand.ts';
 import { LoggedState } from '../../../../test/fixtures/store/loggedState.ts';

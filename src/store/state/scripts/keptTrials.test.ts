@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ScriptedCell } from '../../../../test/fixtures/rigs/scriptedCell.ts';
 import { anyCollectionCommand, collectionKeys } from '../../../../test/fixtures/store/anyCollectionCommand.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { anySortedEdit, anySortedQuery } from '../../../../test/fixtures/store/anySortedCommand.ts';
 import { scoring } from '../../../../test/fixtures/store/collectionCommands.ts';

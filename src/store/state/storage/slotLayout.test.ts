@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { MemoryStorage } from '../../../../test/fixtures/store/memoryStorage.ts';
 import { contains, type Key } from '../../../foundation/base/index.ts';

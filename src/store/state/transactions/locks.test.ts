@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { LoggedState, startMs } from '../../../../test/fixtures/store/loggedState.ts';
 import { contains, emptyBytes, fullRange, intersection, type Key, type Range } from '../../../foundation/base/index.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { shellWord, success } from '../../../../foundation/base/index.ts';
 import { splitCommand } from './commandWords.ts';

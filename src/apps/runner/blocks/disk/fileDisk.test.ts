@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { applyTo, blankStamp, dirtyStamp, newHeader, rangeOf } from '../../../volume/index.ts';
 import { geometry, sectorBytes } from '../limits.ts';

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { deviceBytes, sectorBytes } from '../limits.ts';
 import { opcodes, parseRequest } from './fuseMessages.ts';

@@ -1,7 +1,8 @@
 import * as fs from 'node:fs';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { CopiedFolder, contentsOf, DatabaseSync } from '../../../../../test/fixtures/rigs/copiedFolder.ts';
+import { CopiedFolder, contentsOf } from '../../../../../test/fixtures/rigs/copiedFolder.ts';
 import { attempt, Random } from '../../../../foundation/base/index.ts';
 import { UnreadableError } from '../fileTree.ts';
 import { inlineBytesMax, partBytes } from '../limits.ts';

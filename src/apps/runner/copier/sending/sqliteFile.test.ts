@@ -1,7 +1,8 @@
 import * as fs from 'node:fs';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { expect, test } from 'vitest';
-import { CopiedFolder, DatabaseSync, rowOf } from '../../../../../test/fixtures/rigs/copiedFolder.ts';
+import { CopiedFolder, rowOf } from '../../../../../test/fixtures/rigs/copiedFolder.ts';
 import { Random } from '../../../../foundation/base/index.ts';
 
 const seeds = Array.from({ length: Number(process.env.SEEDS ?? 1) }, (_, i) => i + 1);

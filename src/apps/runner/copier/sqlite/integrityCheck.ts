@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
+import { DatabaseSync } from 'node:sqlite';
 import { type FileTree, textOf } from '../fileTree.ts';
-import { type Connection, type Driver, loadDriver } from './driver.ts';
 import { hasSqliteHeader, isDatabase } from './sqliteFormat.ts';
 
 const databaseName = /\.(db3?|sqlite3?)$/i;
@@ -18,7 +18,7 @@ export function checkDatabases(tree: FileTree): void {
     const full = tree.pathOf(path);
     if (entry.type !== 'file' || !isUtf8(full) || !mustCheck(tree, path)) continue;
 
-    const damage = damageOf(loadDriver(), String(full));
+    const damage = damageOf(String(full));
     if (damage !== undefined) throw new Error(`the SQLite database ${textOf(path)} is damaged: ${damage}`);
   }
 }
@@ -28,11 +28,9 @@ function mustCheck(tree: FileTree, path: string): boolean {
   return tree.read(path, hasSqliteHeader) === true && (databaseName.test(path) || isDatabase(tree, path));
 }
 
-function damageOf(driver: Driver, path: string): string | undefined {
-  let connection: Connection | undefined;
-
+function damageOf(path: string): string | undefined {
   try {
-    connection = new driver(path);
+    using connection = new DatabaseSync(path);
     const results = select(connection, 'integrity_check', 'pragma_integrity_check');
     if (results === undefined) readTables(connection);
 
@@ -40,26 +38,20 @@ function damageOf(driver: Driver, path: string): string | undefined {
   } catch (error) {
     const { message } = error as Error;
     return unusablePlace.test(message) ? undefined : message;
-  } finally {
-    connection?.close();
   }
 }
 
 /** Throws if a page of a table is damaged. */
-function readTables(connection: Connection): void {
+function readTables(connection: DatabaseSync): void {
   const tables = select(connection, 'name', "sqlite_schema where type = 'table' and rootpage > 0") ?? [];
   for (const name of tables) select(connection, 'sum(1)', `"${name.replaceAll('"', '""')}" not indexed`);
 }
 
 /** Returns one column, or undefined if the query needs code of the application. */
-function select(connection: Connection, column: string, source: string): readonly string[] | undefined {
-  const values: string[] = [];
-
+function select(connection: DatabaseSync, column: string, source: string): readonly string[] | undefined {
   try {
-    // With the optional package, a prepared statement would keep the connection open.
-    connection.function('report', (text) => values.push(text));
-    connection.exec(`select report(${column}) from ${source}`);
-    return values;
+    const rows = connection.prepare(`select ${column} as value from ${source}`).all();
+    return rows.map(({ value }) => String(value));
   } catch (error) {
     if (missingCode.test((error as Error).message)) return undefined;
     throw error;

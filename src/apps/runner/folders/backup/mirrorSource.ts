@@ -83,8 +83,9 @@ export class MirrorSource implements BackupSource {
 function linkPair(): readonly [Duplex, Duplex] {
   const forth = new PassThrough();
   const back = new PassThrough();
+  // The types of Node allow only web streams here.
   const endOf = (readable: PassThrough, writable: PassThrough): Duplex =>
-    Duplex.from({ readable, writable }).on('error', () => undefined);
+    Duplex.from({ readable, writable } as never).on('error', () => undefined);
 
   return [endOf(back, forth), endOf(forth, back)];
 }

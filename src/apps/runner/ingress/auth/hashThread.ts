@@ -49,7 +49,7 @@ export class HashThread {
     });
     worker.once('error', (error) => {
       end();
-      for (const { reject } of pending) reject(error);
+      for (const { reject } of pending) reject(error as Error);
     });
     worker.unref();
 

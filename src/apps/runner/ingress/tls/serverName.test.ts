@@ -1,6 +1,6 @@
 import { Duplex, PassThrough } from 'node:stream';
 import { connect } from 'node:tls';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { readServerName, serverNameIn } from './serverName.ts';
 

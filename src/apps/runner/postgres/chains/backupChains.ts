@@ -120,7 +120,7 @@ export function finalNameOf(name: string): string {
 /** Returns the segment in which a base backup ends. */
 export async function lastSegmentOf(base: string): Promise<string> {
   const names: string[] = [];
-  await list({ file: join(base, 'pg_wal.tar'), onReadEntry: ({ path }) => names.push(path) });
+  await list({ file: join(base, 'pg_wal.tar'), onEntry: ({ path }) => names.push(path) });
 
   const last = names.sort().findLast((name) => segmentPattern.test(name));
   if (last === undefined) throw new Error('its backup has no log');

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { create } from 'tar';
+import { createSync } from 'tar';
 import { expect, onTestFinished, test } from 'vitest';
 import { baseNameAt, chainsIn, firstSegmentName, ownerName, placeName } from './backupChains.ts';
 import { removeOldBackups } from './retention.ts';
@@ -25,7 +25,7 @@ function addChain(folder: string, lineage: string, owner: string | undefined, ti
     mkdirSync(base);
     writeFileSync(join(base, firstSegmentName), segment(atMs));
     writeFileSync(join(log, segment(atMs)), '');
-    create({ file: join(base, 'pg_wal.tar'), cwd: log, sync: true }, [segment(atMs)]);
+    createSync({ file: join(base, 'pg_wal.tar'), cwd: log }, [segment(atMs)]);
   }
   return chain;
 }

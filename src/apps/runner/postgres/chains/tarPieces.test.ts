@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { create } from 'tar';
+import { createSync } from 'tar';
 import { expect, onTestFinished, test } from 'vitest';
 import { basePieceBytes } from '../limits.ts';
 import { joinTar, splitTar } from './tarPieces.ts';
@@ -16,7 +16,7 @@ function archiveOf(members: readonly Buffer[]): { file: string; pieces: string }
   for (const [i, bytes] of members.entries()) writeFileSync(join(cwd, String(i)), bytes);
 
   const file = join(cwd, 'base.tar');
-  create({ file, cwd, sync: true }, Object.keys(members));
+  createSync({ file, cwd }, Object.keys(members));
   return { file, pieces: join(cwd, 'pieces') };
 }
 

@@ -1,6 +1,6 @@
 import { copyFile, mkdir, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { extract } from 'tar';
+import { extract, type ReadEntry } from 'tar';
 import { privateDirectoryMode, spaceOf } from '../../machine/index.ts';
 import { scratchReserveBytes } from '../limits.ts';
 import {
@@ -65,8 +65,7 @@ export function checkRoom(folder: string, bytes: number): void {
 async function extractFiles(file: string, cwd: string): Promise<void> {
   checkRoom(cwd, (await stat(file)).size);
 
-  const filter = (_path: string, entry: object): boolean =>
-    'type' in entry && (entry.type === 'File' || entry.type === 'Directory');
+  const filter = (_path: string, { type }: ReadEntry): boolean => type === 'File' || type === 'Directory';
   await extract({ file, cwd, filter, strict: true, preserveOwner: false, maxReadSize: 2 ** 20 }).catch(
     (error: Error) => {
       throw new Error(`${file} cannot be unpacked: ${error.message}`);

@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { requestOf } from '../../../../../test/fixtures/store/requestOf.ts';
 import { boundAt, scoreAt, textOfScore } from './scores.ts';

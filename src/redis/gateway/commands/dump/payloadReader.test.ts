@@ -1,4 +1,4 @@
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { bytesOfKey, concatBytes, keyOfBytes, orThrow, Writer } from '../../../../foundation/base/index.ts';
 import { bytesOfScore, idOf, idPartMax, scoreOf } from '../../../../store/command/index.ts';

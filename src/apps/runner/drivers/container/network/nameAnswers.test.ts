@@ -1,5 +1,5 @@
 import dnsPacket from 'dns-packet';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { localAnswerTo, queryIn, reply } from './nameAnswers.ts';
 
