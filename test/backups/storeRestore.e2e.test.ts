@@ -29,8 +29,7 @@ async function undo(output: string): Promise<string> {
 }
 
 async function withCache<T>(app: string, work: (redis: Redis) => Promise<T>): Promise<T> {
-  const url = await system.selfman('run', app, '--', 'printenv', 'REDIS_URL');
-  const redis = new Redis(url.trim());
+  const redis = new Redis(await system.storeUrl(app));
   return work(redis).finally(() => redis.disconnect());
 }
 

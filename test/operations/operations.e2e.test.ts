@@ -35,8 +35,10 @@ function deploy(release?: string, ...options: string[]) {
   return system.deploy('shop', filesOf(plan, release), ...options);
 }
 
-async function urlOf(variable: string, peer = system.apps.processes.peers.find(({ isRunning }) => isRunning)!) {
-  return (await system.selfman('run', '--http', peer.http, 'shop', '--', 'printenv', variable)).trim();
+async function databaseUrl() {
+  const { http } = system.apps.processes.peers.find(({ isRunning }) => isRunning)!;
+
+  return (await system.selfman('run', '--http', http, 'shop', '--', 'printenv', 'DATABASE_URL')).trim();
 }
 
 async function query(connectionString: string, text: string) {
@@ -46,7 +48,7 @@ async function query(connectionString: string, text: string) {
   return (await client.query(text).finally(() => client.end())).rows;
 }
 
-const sql = (text: string) => vi.waitFor(async () => query(await urlOf('DATABASE_URL'), text), patience);
+const sql = (text: string) => vi.waitFor(async () => query(await databaseUrl(), text), patience);
 const orders = async () => (await sql('select id from orders order by id')).map(({ id }) => id);
 const running = expect.objectContaining({ state: 'running' });
 const restore = (at: string) => system.begin(['backups', 'restore', '--database', 'shop.db', '--at', at]);
@@ -218,7 +220,7 @@ test('Ctrl-C says that a restore goes on, and its cancellation keeps the newer r
 
 test('OPS-4, PG-19: a deployment waits for a restore, whose undo has each acknowledged row', async () => {
   const at = await savedTime();
-  const url = await urlOf('DATABASE_URL');
+  const url = await databaseUrl();
   const command = await restore(at).untilPrinted('Restoring');
   const deployment = deploy("psql -c 'create table if not exists later ()'");
 
@@ -258,7 +260,7 @@ test('OPS-2: the restore of a database goes on at once when its peer dies', asyn
 
 test('OPS-10: the restore of a store goes on when its peer dies, and the application starts on all keys', async () => {
   const [doomed, other] = system.apps.processes.peers;
-  const redis = new Redis(await urlOf('REDIS_URL', other));
+  const redis = new Redis(await system.apps.storeUrl('shop', other));
   onTestFinished(() => redis.disconnect());
 
   for (let i = 0; i < 60; i++) await redis.mset(Array.from({ length: 1_000 }, (_, k) => [`${i}:${k}`, k]).flat());
