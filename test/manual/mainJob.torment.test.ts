@@ -42,6 +42,15 @@ async function deployChat(bed: TestBed): Promise<void> {
   const ca = Buffer.from(await bed.first.selfman('ca')).toString('base64');
   writeFileSync(join(chat, '.env'), `GREETING=hello "all"\nSTORE_URL=${url}\nSTORE_CA=${ca}\n`);
 
+  // On the first machine the store is at a local port. Two instances need the affinity of Socket.IO sessions.
+  const web = {
+    command: 'npm start',
+    instances: 2,
+    secrets: ['GREETING', 'STORE_URL', 'STORE_CA'],
+    local_ports: [Number(new URL(url).port)],
+  };
+  writeFileSync(join(chat, 'selfman.yaml'), JSON.stringify({ services: { web } }));
+
   await bed.first.run(readme('selfman secrets set'));
   await bed.first.run(readme('selfman deploy ./chat'));
 }

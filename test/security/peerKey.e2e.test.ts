@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { PieceWriter } from '../../src/management/backup/index.ts';
 import { ask, HostedApps, program } from '../fixtures/peers/hostedApps.ts';
-import { outcomeOf } from '../fixtures/peers/processes.ts';
+import { outcomeOf, portOf } from '../fixtures/peers/processes.ts';
 
 const soon = { timeout: 30_000 };
 const keyFileOf = ({ data }) => join(data, 'peer-key.json');
@@ -45,8 +45,10 @@ beforeAll(async () => {
   const { peers } = apps.processes;
   hadKeyBefore = peers.map(keyFileOf).some(existsSync);
 
+  // Without this grant the firewall would refuse it before a peer can.
+  const ports = peers.map(({ address }) => portOf(address)).join(', ');
   await apps.deploy('intruder', {
-    'selfman.yaml': 'services: { web: { command: node web.mjs, instances: 1 } }',
+    'selfman.yaml': `services: { web: { command: node web.mjs, instances: 1, local_ports: [${ports}] } }`,
     'web.mjs': intruder(peers.map(({ address }) => address)),
   });
 });
