@@ -57,8 +57,9 @@ test('other users can read neither the folder nor what is saved from it, also af
   expect(['1', '2', '3', '4', '5'].map((name) => modeOf(join(folder, 'laptop', name)))).toEqual(Array(5).fill('600'));
   chmodSync(join(folder, 'laptop/5'), 0o644);
   expect((await shell('selfman start --name x --data x --ca 5 --seats 0')).errors).toMatch(
-    /every user .* can read 5.*chmod 600 5/,
+    /Every user .* could read 5\. It is private now/,
   );
+  expect(modeOf(join(folder, 'laptop/5'))).toBe('640');
 });
 
 test('idle connections beyond the file limit do no harm, and are closed because they do not log in', async () => {

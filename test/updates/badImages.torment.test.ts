@@ -85,9 +85,9 @@ test('no registry is asked until the operator wants that', async () => {
 test('a mistyped name is an error, and a service names its application', async () => {
   expect(await selfman('updates apply notes.wbe')).toMatch(/^Failed.*notes has no service wbe/s);
   expect(await selfman('updates check note')).toMatch(/^Failed.*There is no application note\./s);
-  expect(await setPolicy(bed, `alerts: { webhook: "${outside.webhook}" }\nupdates: { except: [nots=off] }`)).toContain(
-    'names nots, but',
-  );
+  await expect(
+    setPolicy(bed, `alerts: { webhook: "${outside.webhook}" }\nupdates: { except: [nots=off] }`),
+  ).rejects.toThrow('names nots, but there is no such application. Write notes');
   expect(await selfman('updates notes.web')).toContain('No update as of');
 });
 
