@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { processWith } from '../../src/apps/runner/machine/processTable.ts';
+import { visit } from '../fixtures/containers/https.ts';
 import { deployFiles, runIn, writeFiles } from '../fixtures/containers/projects.ts';
 import { bedForTest } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
@@ -30,7 +31,7 @@ const files = {
 };
 
 test.each([false, true])('JAIL-3: an instance reaches others, and they do not reach it (IPv6: %s)', async (isIpv6) => {
-  const bed = bedForTest({ machines: 2, isOpen: true, isIpv6 });
+  const bed = bedForTest({ machines: 2, isOpen: true, isIpv6, hasVisitors: true });
   const [a, b] = bed.machines;
   const answersOfA = async () => (await b.run(`node client.js ${a.address}`)).trim();
   const ownRules = await a.run('nft list ruleset');
@@ -38,7 +39,7 @@ test.each([false, true])('JAIL-3: an instance reaches others, and they do not re
   writeFiles(b.home, files);
   b.spawn('env PORT=5001 node server.js');
   await bed.startSystem(undefined, 1);
-  await deployFiles(a, 'shop', files);
+  await deployFiles(a, 'shop', files, '--domain shop.test');
 
   expect(await runIn(a, 'shop', 'web', `node client.js ${b.address} 1500`)).toBe('tcp,udp');
   expect(await answersOfA()).toBe('');
@@ -50,7 +51,7 @@ test.each([false, true])('JAIL-3: an instance reaches others, and they do not re
   await a.run('nft flush ruleset');
 
   expect(await answersOfA()).toBe('');
-  expect(await a.request('shop', '/')).toBe('');
+  expect(await visit(a, 'http://shop.test/')).toBe('');
 
   // In this namespace each SYN now gets a cookie, as with a full listen queue. Earlier attempts must not close the port.
   await a.run('sysctl net.ipv4.tcp_syncookies=2');

@@ -50,7 +50,7 @@ test.each([{ isIpv6: false }, { isIpv6: true }])('firewalls, cuts and shapes tak
 });
 
 test('a machine behind NAT connects from the address of its router, and accepts no connection', async () => {
-  const bed = bedForTest({ nat: { b: '192.168.1', c: '192.168.1' } });
+  const bed = bedForTest({ nat: { b: '192.168.1', c: '192.168.1' }, hasVisitors: true });
   const home = bed.machine('c');
 
   expect(await sourceOf(home, await serve(bed.first, 7401))).toContain('203.0.113.3');
