@@ -11,7 +11,7 @@ describe('under systemd', { timeout: guestMsMax }, () => {
     await server.writeFiles('limited', {
       'compose.yaml': `services: { web: { image: busybox, ports: ["80"], ${limits} } }\n`,
     });
-    await server.run('selfman deploy ./limited');
+    await server.run('selfman deploy ./limited --domain limited.test');
 
     const line = 'ulimit -l; ulimit -n; ulimit -r; ulimit -s; cd /sys/fs/cgroup; cat memory.max memory.swap.max';
     const shown = (await apps.shell('limited', line)).trim().split('\n');
