@@ -82,6 +82,11 @@ test(
 test(
   'no page breaks while the peers are started again one by one, as in an upgrade',
   async () => {
+    // With two instances, at least one runs on a peer that restarts.
+    await apps.selfman('scale', 'site', 'web=2');
+    const states = async () => (await apps.app('site'))!.instances.map(({ state }) => state);
+    await expect.poll(states, { timeout: limitMs / 2, interval: 1_000 }).toEqual(['ready', 'ready']);
+
     // The browser asks the first peer, which therefore comes last, after it.
     const others = apps.processes.peers.filter(({ name }) => name !== 'a');
     const { seen, broken } = await whileLoaded(async () => {

@@ -34,7 +34,7 @@ const namesIn = async (machine) =>
 
 async function deployIntruder(machine, contacts) {
   writeFiles(join(machine.home, 'app'), {
-    'selfman.yaml': 'services: { web: { command: node web.mjs, memory: 2 GB, local_ports: [all] } }',
+    'selfman.yaml': 'services: { web: { command: node web.mjs, instances: 2, memory: 2 GB, local_ports: [all] } }',
     'web.mjs': intruder(contacts),
   });
 
