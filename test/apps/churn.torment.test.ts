@@ -5,6 +5,7 @@ import { attempt } from '../../src/foundation/base/index.ts';
 import type { DiskReport } from '../../src/management/httpApi/index.ts';
 import { writeFiles } from '../fixtures/containers/projects.ts';
 import { pause } from '../fixtures/peers/processes.ts';
+import { withoutHealthyTime } from '../fixtures/quickDeployment.ts';
 import { sized } from '../fixtures/size.ts';
 import { bedForTest, testMsMax } from '../fixtures/testBed/bedForTest.ts';
 import { eventually } from '../fixtures/testBed/dataChecks.ts';
@@ -57,7 +58,7 @@ CMD ["/bin/busybox", "sh", "-c", "trap exit TERM; /bin/busybox httpd -f -h /www 
 
 async function deploy(machine: Machine, app: string, files: Record<string, string>): Promise<void> {
   await machine.run(`rm -rf ${app}`);
-  writeFiles(join(machine.home, app), files);
+  writeFiles(join(machine.home, app), withoutHealthyTime(files));
   if ('Dockerfile' in files) cpSync('/bin/busybox', join(machine.home, app, 'busybox'));
 
   await machine.selfman(`deploy ./${app}`, commandMsMax);
