@@ -158,7 +158,9 @@ export class Drill {
 
   /** Returns the errors. A command may fail while repairs go on. */
   async #cleanUp(): Promise<string[]> {
-    const outcomes = await Promise.allSettled([...this.#endedFaults].map(({ cleanUp }) => cleanUp?.(this.#system)));
+    // Several faults may need the same steps.
+    const cleanUps = new Set([...this.#endedFaults].map(({ cleanUp }) => cleanUp));
+    const outcomes = await Promise.allSettled([...cleanUps].map((cleanUp) => cleanUp?.(this.#system)));
 
     return outcomes.flatMap((one) => (one.status === 'rejected' ? String(one.reason) : []));
   }

@@ -3,6 +3,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import type { Random } from '../../src/foundation/base/index.ts';
 import type { Machine } from '../fixtures/testBed/machine.ts';
 import { signalProcessesIn } from '../fixtures/testBed/namespaceProcesses.ts';
+import { replaceCrashedRelease } from './crashedRelease.ts';
 import type { FolderLoss, Span } from './history.ts';
 import { cutOffServesMs, folderLagMs } from './limits.ts';
 import { deleteLostPoints } from './lostPoints.ts';
@@ -181,6 +182,7 @@ export const faults: readonly Fault[] = [
         if (isQuarantined) await victim!.selfman(`readmit ${victim!.name}`);
       };
     },
+    cleanUp: replaceCrashedRelease,
   },
   {
     name: 'slow-connections',
@@ -194,8 +196,20 @@ export const faults: readonly Fault[] = [
   },
   { name: 'clock-ahead', victims: 1, seconds: [30, 80], begin: stepClock(1) },
   { name: 'clock-behind', victims: 1, seconds: [30, 80], begin: stepClock(-1) },
-  { name: 'crashing-program', victims: 0, seconds: overAMinute, begin: switchOn('web exits', 'files exits') },
-  { name: 'crashing-worker', victims: 0, seconds: overAMinute, begin: switchOn('worker exits') },
+  {
+    name: 'crashing-program',
+    victims: 0,
+    seconds: overAMinute,
+    begin: switchOn('web exits', 'files exits'),
+    cleanUp: replaceCrashedRelease,
+  },
+  {
+    name: 'crashing-worker',
+    victims: 0,
+    seconds: overAMinute,
+    begin: switchOn('worker exits'),
+    cleanUp: replaceCrashedRelease,
+  },
   { name: 'failing-requests', victims: 0, seconds: overAMinute, begin: switchOn('web fails', 'files fails') },
   // Two runs fail.
   { name: 'failing-job', victims: 0, seconds: [122, 125], begin: switchOn('report exits') },
