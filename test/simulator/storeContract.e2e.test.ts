@@ -14,8 +14,7 @@ let system: HostedApps;
 let lastWrite = 0;
 
 async function withCache<T>(work: (redis: Redis) => Promise<T>): Promise<T> {
-  const url = await system.selfman('run', 'shop', '--', 'printenv', 'REDIS_URL');
-  const redis = new Redis(url.trim());
+  const redis = new Redis(await system.storeUrl('shop'));
 
   return work(redis).finally(() => redis.disconnect());
 }
