@@ -21,18 +21,24 @@ export async function certificateStep(system: ManagedSystem, flags: CertificateF
 
   const directory = acmeDirectory ?? letsEncrypt;
   if (!URL.canParse(directory)) throw new Exit(2, `Invalid --acme-directory ${directory}. Use a URL.`);
-  if (acmeDirectory === undefined && system.hasLogin && !(await isUndecided(system))) return undefined;
+
+  const hadLogin = system.hasLogin;
+  // A system that cannot answer keeps what it has. Its status then names the command.
+  if (acmeDirectory === undefined && hadLogin && (await isDecided(system).catch(() => true))) return undefined;
 
   const authority = directory === letsEncrypt ? "Let's Encrypt (https://letsencrypt.org/repository/)" : directory;
   return {
     text: `accept the terms of ${authority}, and get a certificate for each public domain. Behind a proxy of your own, add --no-certificates`,
-    run: () => turnOrdersOn({ directory }, system.flags),
+    run: async () => {
+      // A second laptop gets its login only now.
+      const mayBeDecided = acmeDirectory === undefined && !hadLogin;
+      if (!mayBeDecided || !(await isDecided(system))) await turnOrdersOn({ directory }, system.flags);
+    },
   };
 }
 
-/** A system that cannot answer keeps what it has. Its status then names the command. */
-async function isUndecided({ flags }: ManagedSystem): Promise<boolean> {
-  const orders = await fetchJson<CertificateOrders>('/certificate-orders', flags).catch(() => undefined);
+async function isDecided({ flags }: ManagedSystem): Promise<boolean> {
+  const orders = await fetchJson<CertificateOrders>('/certificate-orders', flags);
 
-  return orders === 'unset' && (await fetchJson<readonly unknown[]>('/apps', flags)).length === 0;
+  return orders !== 'unset' || (await fetchJson<readonly unknown[]>('/apps', flags)).length > 0;
 }
