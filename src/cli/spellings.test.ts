@@ -83,6 +83,7 @@ test.each([
   ['apps rename shop store', 'Commands of selfman apps: start, stop,'],
   ['domains rename', "unknown command 'rename'. Commands of selfman domains: add,"],
   ['apps stop shop blog', 'too many arguments'],
+  ['secrets set shop KEY value', 'but got 3.\n'],
   ['restore --database shop.cache --at 1m', 'Use --store instead'],
   ['restore --database shop.maria --at 1m', 'use --folder instead'],
   ['restore --database shop.other --at 1m', '{ store: postgres }'],

@@ -1,8 +1,10 @@
 import type { Command } from 'commander';
 import { visibleCommands } from './helpGroups.ts';
 
-/** Replaces two misleading usage errors. Call it after all commands are added, because later ones would inherit it. */
+/** Replaces three usage errors. Call it after all commands are added, because later ones would inherit it. */
 export function addCommandHints(program: Command): void {
+  hideArguments(program);
+
   const groups = program.commands.filter((command) => command.commands.length > 0);
 
   // Commander guesses by spelling alone, and so offers restore for restart.
@@ -19,6 +21,15 @@ export function addCommandHints(program: Command): void {
       const otherCause = group.registeredArguments.length > 0 ? ', or too many arguments' : '';
       return `unknown command '${word}'${otherCause}. Commands of selfman ${group.name()}: ${subcommandsOf(group).join(', ')}.`;
     });
+}
+
+/** Commander repeats surplus arguments in its error, and one of them may be a secret. */
+function hideArguments(command: Command): void {
+  const writeErr = (text: string) =>
+    process.stderr.write(text.replace(/(too many arguments.*? but got \d+): .*/s, '$1.\n'));
+
+  command.configureOutput({ writeErr });
+  for (const subcommand of command.commands) hideArguments(subcommand);
 }
 
 function subcommandsOf(group: Command): string[] {
