@@ -68,6 +68,6 @@ async function runCommand(
   signal.removeEventListener('abort', stop);
   await remove(folder);
 
-  if (code !== 0)
-    throw new Error(errors.trim().split('\n').at(-1) || `reading its volume ended with exit code ${code}`);
+  const lastLine = errors.trim().split('\n').at(-1);
+  if (code !== 0) throw new Error(`reading its volume ended with exit code ${code}${lastLine && `, ${lastLine}`}`);
 }

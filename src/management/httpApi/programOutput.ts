@@ -2,7 +2,7 @@
  * The words after which the reason of a failure quotes a program. Such a reason becomes a part of many sentences and
  * records, also those of earlier versions, so the quote is found by these words. It is taken to last to the end of the text.
  */
-const leadIn = String.raw`\b(exit code \d+(?=, )|signal SIG[A-Z\d]+(?=, )|its packages cannot be installed(?=: ))`;
+const leadIn = String.raw`\b(exit code \d+(?=, )|signal SIG[A-Z\d]+(?=, )|(?:its packages cannot be installed|has no image)(?=: ))`;
 
 const inText = new RegExp(`${leadIn}.*`, 's');
 const inJson = new RegExp(String.raw`${leadIn}(?:[^"\\]|\\.)*`, 'g');

@@ -54,6 +54,10 @@ test.each(['exit code 1', 'signal SIGUSR1'])('the output after %s can be removed
   expect(withoutProgramOutput(`web.1 has ended: ${tail.explain(ending)}.`)).toBe(`web.1 has ended: ${ending}.`);
 });
 
+test('so can the last line of a build', () => {
+  expect(withoutProgramOutput('web has no image: building at STEP "RUN login word"')).toBe('web has no image.');
+});
+
 test('the reason has no secret, and no password of a URL', () => {
   const tail = new ErrorTail();
   tail.append(Buffer.from('Error: sk_live_12345 is refused at postgres://shop:word@127.0.0.1:5432/shop\n'));

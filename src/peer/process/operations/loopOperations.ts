@@ -9,6 +9,7 @@ import {
   flag,
   jsonOr,
   limitParameter,
+  mayReadLogs,
   type Operation,
   operation,
   optional,
@@ -83,7 +84,12 @@ export const loopOperations: readonly Operation[] = [
     role: 'read',
     keys: 'all',
     summary: 'JSON: the [loops of applications](../program/loops.md) (type `AppLoopReport`)',
-    run: async ({ appLoops }) => jsonOr('Cannot read the loops of applications', await appLoops.list()),
+    run: async ({ appLoops }, _input, context) => {
+      const loops = await appLoops.list();
+      if (!loops.ok || mayReadLogs(context)) return jsonOr('Cannot read the loops of applications', loops);
+
+      return context.json(loops.value.map((loop) => ({ ...loop, problem: loop.problem && 'its code has failed' })));
+    },
   }),
   operation({
     route: 'GET /apps/:name/components',
