@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { parsePolicy, readPolicy } from './parsePolicy.ts';
 import { missingLinesOf, withProtectionsOf } from './protections.ts';
 
-const backup = 'backup: { repository: /srv/backups, keep: 30, monthly: 12 }';
+const backup = 'backup: { repository: /srv/backups, every: 1 h, keep: 30, monthly: 12 }';
 const alerts = 'alerts: { slack: "https://example.org/a", heartbeat: "https://example.org/b" }';
 const dns = 'dns: { provider: "cloudflare://TOKEN", names: [example.org] }';
 const before = parsePolicy([backup, alerts, dns].join('\n')).value;
@@ -16,12 +16,16 @@ test.each([
   [[backup, 'alerts.slack: https://example.org/c', dns], ['alerts.heartbeat: none']],
   [
     ['backup.repository: /srv/other', alerts, dns],
-    ['backup.monthly: none', 'backup.keep: 7'],
+    ['backup.monthly: none', 'backup.keep: 7', 'backup.every: 24 h'],
   ],
   [[backup, alerts, dns], []],
   [['backup: none', 'alerts: none', 'dns: none'], []],
   [
-    ['backup: { repository: /srv/backups, keep: 2, monthly: none }', 'alerts: { slack: none, heartbeat: none }', dns],
+    [
+      'backup: { repository: /srv/backups, every: 2 h, keep: 2, monthly: none }',
+      'alerts: { slack: none, heartbeat: none }',
+      dns,
+    ],
     [],
   ],
 ])('the document %j still needs the lines %j', (lines, missing) => {
@@ -34,11 +38,12 @@ test('none sets nothing, and only protections have it', () => {
   expect(parsePolicy('alerts: none\nalerts.slack: https://example.org/a').error[0].text).toContain('contradicts');
 });
 
-test('a restored policy gets the protected groups that it lacks', () => {
-  const restored = parsePolicy('scrub: 5 h\nalerts.ntfy: https://example.org/c').value;
+test('a restored policy keeps each group in which it would end a protection', () => {
+  const otherAlerts = 'alerts: { slack: "https://example.org/c", heartbeat: "https://example.org/d" }';
+  const restored = parsePolicy(`scrub: 5 h\nbackup.folder: /srv/old\n${otherAlerts}`).value;
 
   const { values, kept } = withProtectionsOf(before, restored);
 
   expect(kept).toEqual(['backup', 'dns']);
-  expect(values).toEqual({ ...restored, ...parsePolicy(`${backup}\n${dns}`).value });
+  expect(values).toEqual(parsePolicy(['scrub: 5 h', otherAlerts, backup, dns].join('\n')).value);
 });

@@ -9,6 +9,7 @@ export const protectedPaths: readonly SettingPath[] = [
   ...(['backup.folder', 'backup.repository', 'backup.weekly', 'backup.monthly', 'backup.protectMs'] as const),
   ...(Object.keys(fields) as SettingPath[]).filter((path) => groupOf(path) === 'alerts'),
   'dnsProvider',
+  'dnsAddresses',
 ];
 
 function groupOf(path: SettingPath): string {
@@ -36,18 +37,27 @@ export function missingLinesOf(before: GivenSettings, { values, named, ended }: 
   const keepsFewer = keep !== undefined && keep < (before.backup?.keep ?? 0) && isOmitted('backup.keep');
   if (keepsFewer) lines.push(`${fields['backup.keep'].name}: ${keep}`);
 
+  const everyMs = values.backup?.everyMs ?? 0;
+  if (isOmitted('backup.everyMs') && everyMs > before.backup!.everyMs)
+    lines.push(`${fields['backup.everyMs'].name}: ${everyMs / 3_600_000} h`);
+
   return [...new Set(lines)];
 }
 
-/** Adds the protected groups of the policy `before` that the settings lack, and names them. */
+/** Takes each group from the policy `before` in which the settings would end a protection, and names those groups. */
 export function withProtectionsOf(
   before: GivenSettings,
   values: GivenSettings,
 ): { readonly values: GivenSettings; readonly kept: readonly string[] } {
-  const kept = protectedGroups.filter((group) => hasGroup(before, group) && !hasGroup(values, group));
-  const added = knownValuesOf(before).filter(([path]) => kept.includes(groupOf(path)));
+  const old = flatten(before);
+  const next = new Map(flatten(values));
+  const ended = protectedPaths.filter((path) => old.has(path) && !next.has(path));
+  const kept = [...new Set(ended.map(groupOf))];
 
-  return { values: unflatten(new Map([...flatten(values), ...added])), kept };
+  const added = knownValuesOf(before).filter(([path]) => kept.includes(groupOf(path)));
+  for (const [path] of knownValuesOf(values)) if (kept.includes(groupOf(path))) next.delete(path);
+
+  return { values: unflatten(new Map([...next, ...added])), kept };
 }
 
 function hasGroup(settings: GivenSettings, group: string): boolean {

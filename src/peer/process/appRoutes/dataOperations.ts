@@ -1,12 +1,6 @@
 import { Readable } from 'node:stream';
-import { bytesOfKey, parse, type Result, success } from '../../../foundation/base/index.ts';
-import {
-  documentOf,
-  parsePolicy,
-  textOfProblem,
-  withProtectionsOf,
-} from '../../../management/autopilot/document/index.ts';
-import type { GivenSettings } from '../../../management/autopilot/index.ts';
+import { bytesOfKey, parse, success } from '../../../foundation/base/index.ts';
+import { parsePolicy, textOfProblem } from '../../../management/autopilot/document/index.ts';
 import { PieceReader, type SystemRecord } from '../../../management/backup/index.ts';
 import { bytes, bytesKey } from '../../../sdk/client/index.ts';
 import type { PinReply } from '../../../store/cell/index.ts';
@@ -14,7 +8,7 @@ import { systemRecords } from '../../../store/records/index.ts';
 import { logProgress } from '../../../store/state/index.ts';
 import { backupStream } from '../backups/index.ts';
 import { progressBytesMax } from '../changeLog/index.ts';
-import { pinMsMax, policyMsMax, recordsBytesMax, watchBeginMs } from '../core/limits.ts';
+import { pinMsMax, recordsBytesMax, watchBeginMs } from '../core/limits.ts';
 import type { Root } from '../core/root.ts';
 import { withTimeLimit } from '../core/timeLimit.ts';
 import {
@@ -150,7 +144,7 @@ async function restore(peer: PeerServices, records: readonly SystemRecord[], isC
   if (stored.ok && peer.security !== undefined) stored = await peer.security.reseal();
 
   const hasPolicy = stored.ok && policy !== undefined && !isCheck;
-  const notes = hasPolicy ? await restorePolicy(peer, document, values.value) : success([]);
+  const notes = hasPolicy ? await peer.policy.restore(document, values.value) : success([]);
   if (!stored.ok) return notRestored(stored.error);
   if (!notes.ok) return notRestored(notes.error);
   if (isCheck) return reply('The records can be restored.');
@@ -160,22 +154,6 @@ async function restore(peer: PeerServices, records: readonly SystemRecord[], isC
 
 function notRestored(reason: string): Response {
   return reply(`The records of the system cannot be restored: ${reason}. Try again later.`, 503);
-}
-
-/** A policy from a backup ends no backups, alerts or DNS that this system has. Returns the lines for the operator. */
-async function restorePolicy(
-  { policy }: PeerServices,
-  document: string,
-  restored: GivenSettings,
-): Promise<Result<readonly string[], string>> {
-  const current = await policy.read(policyMsMax);
-  if (!current.ok) return current;
-
-  const { values, kept } = withProtectionsOf(current.value?.values ?? {}, restored);
-  const stored = await policy.write(kept.length === 0 ? document : documentOf(values, []), values);
-  if (!stored.ok) return stored;
-
-  return success(kept.length === 0 ? [] : [`The policy keeps its present settings for ${kept.join(', ')}.`]);
 }
 
 function recordsIn(body: Uint8Array): readonly SystemRecord[] | undefined {

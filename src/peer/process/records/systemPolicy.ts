@@ -1,9 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
+import { documentOf, withProtectionsOf } from '../../../management/autopilot/document/index.ts';
 import type { GivenSettings, PolicyRecord } from '../../../management/autopilot/index.ts';
 import type { Store, StoreError } from '../../../sdk/client/index.ts';
 import { isReservedCell } from '../../../store/cell/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
+import { policyMsMax } from '../core/limits.ts';
 import type { Root } from '../core/root.ts';
 
 export interface PolicyChange {
@@ -71,6 +73,18 @@ export class SystemPolicy {
     this.#root.send(this.#root.loops.refresh);
     if (stored.ok) return stored;
     return failure((await hasRecordCell(this.#root)) ? reasonOf(stored.error) : noRecordCell);
+  }
+
+  /** Stores a policy from a backup. It ends no backups, alerts or DNS of this system. Returns lines for the operator. */
+  async restore(text: string, restored: GivenSettings): Promise<Result<readonly string[], string>> {
+    const current = await this.read(policyMsMax);
+    if (!current.ok) return current;
+
+    const { values, kept } = withProtectionsOf(current.value?.values ?? {}, restored);
+    const stored = await this.write(kept.length === 0 ? text : documentOf(values, []), values);
+    if (!stored.ok) return stored;
+
+    return success(kept.length === 0 ? [] : [`The policy keeps its present settings for ${kept.join(', ')}.`]);
   }
 }
 

@@ -14,7 +14,7 @@ export interface RecoveryHost {
   readonly seal: SecretSeal;
   readonly apps: Pick<HostedApps, 'list'>;
   readonly data: DataAdmin;
-  readonly policy: Pick<SystemPolicy, 'write'>;
+  readonly policy: Pick<SystemPolicy, 'restore'>;
   readonly streams: Pick<HostedStreams['admin'], 'restore'>;
   /** Missing in a system without TLS and passwords. */
   readonly security: Pick<PeerSecurity, 'reseal' | 'rotate' | 'rotation'> | undefined;

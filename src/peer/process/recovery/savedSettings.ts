@@ -69,8 +69,10 @@ async function store({ host: { root, seal, security }, context }: Work, batch: r
   if (security !== undefined) requireStored(await security.reseal());
 }
 
-function requireStored(result: Result<unknown, string>): void {
+function requireStored<T>(result: Result<T, string>): T {
   if (!result.ok) throw new Error(`the records of the system cannot be restored: ${result.error}`);
+
+  return result.value;
 }
 
 /** The policy comes last, so that the first backup of this system has everything. */
@@ -87,8 +89,8 @@ export async function restoreSteering(work: Work, access: RepositoryAccess): Pro
       : policyWithout(record, ['backup', 'alerts', 'dns'], (note) => notes.push(note));
 
     context.requireLease();
-    requireStored(await host.policy.write(policy.codec.decode(adapted.value).text, valuesOf(adapted)));
-    for (const note of notes) await context.say(note);
+    const kept = requireStored(await host.policy.restore(policy.codec.decode(adapted.value).text, valuesOf(adapted)));
+    for (const note of [...notes, ...kept]) await context.say(note);
   }
 }
 
