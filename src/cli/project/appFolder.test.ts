@@ -78,6 +78,16 @@ test('nested repositories and submodules are deployed without what git ignores i
   expect(unpacked.filter((name) => name.includes('.')).sort()).toEqual(expected);
 });
 
+test('a name that looks like a drive is kept, and one that seems to lead upwards is refused', async () => {
+  const names = ['a:b.txt', 'b.txt', 'x:b.txt'];
+  for (const name of [...names, '..\\x']) write(name, name);
+
+  await unpack(await packed(folder, names), join(folder, 'unpacked'));
+
+  expect(readdirSync(join(folder, 'unpacked')).sort()).toEqual(names);
+  await expect(packed(folder, ['..\\x'])).rejects.toThrow('Rename it');
+});
+
 test('a line of a Procfile that cannot run is refused with its number', () => {
   write('Procfile', 'web: node server.js\nnode migrate.js\n');
   expect(() => appIn(folder)).toThrow(/^Procfile:2:1: Write NAME: COMMAND.*\n +2 \| node migrate\.js\n1 problem/);

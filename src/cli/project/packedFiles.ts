@@ -27,8 +27,13 @@ export async function packed(folder: string, files: readonly string[]): Promise<
   let bytes = 0;
   const options = { cwd: folder, gzip: true, portable: true, noDirRecurse: true, mtime: new Date(0), onwarn };
 
-  // To tar a name that begins with @ is another archive.
-  const paths = files.toSorted().map((file) => file.replace(/^@/, './@'));
+  // To tar a name that begins with @ is another archive, and `c:` or a backslash is a root that it removes.
+  const paths = files.toSorted().map((file) => file.replace(/^(?=[@\\]|[a-z]:)/i, './'));
+
+  // It takes a backslash for a separator, and does not unpack what seems to lead upwards.
+  const upwards = files.find((file) => file.split(/[/\\]/).includes('..'));
+  if (upwards !== undefined) throw new Exit(2, `Nothing was deployed, because ${upwards} cannot be packed. Rename it.`);
+
   for await (const chunk of create(options, paths)) {
     bytes += chunk.length;
     // Bytes beyond the limit are only counted: the archive may not fit in memory.

@@ -10,7 +10,7 @@ function isExecutable(mode = 0): boolean {
   return (mode & 0o111) !== 0;
 }
 
-/** `tar` only warns about a file that it cannot read or write, as on a full disk, and goes on without it. */
+/** `tar` only warns about a file that it cannot write, as on a full disk, and goes on without it. */
 function throwFileError(_code: string, _message: string, cause: object): void {
   if ('syscall' in cause) throw cause;
 }
@@ -46,7 +46,9 @@ export async function pack(folder: string, bytesMax: number): Promise<Uint8Array
       gzip: true,
       portable: true,
       filter: (path) => !leftOut.test(path),
-      onwarn: throwFileError,
+      onwarn: (code, message) => {
+        if (code === 'TAR_ENTRY_ERROR') throw new Error(message);
+      },
       // Peers of version 0.3 keep the modes, and run the program as another user.
       onWriteEntry: (entry) => {
         entry.mode = entry.mode! | (isExecutable(entry.mode) ? 0o755 : 0o644);
