@@ -1,5 +1,5 @@
 import { Readable } from 'node:stream';
-import { bytesOfKey, parse, success } from '../../../foundation/base/index.ts';
+import { bytesOfKey, parse, type Result, success } from '../../../foundation/base/index.ts';
 import { parsePolicy, textOfProblem } from '../../../management/autopilot/document/index.ts';
 import { PieceReader, type SystemRecord } from '../../../management/backup/index.ts';
 import { bytes, bytesKey } from '../../../sdk/client/index.ts';
