@@ -76,7 +76,7 @@ async function expectFormerDefaults(machine: Machine): Promise<void> {
   expect(await runIn(machine, 'site', 'web', localPage)).toBe('site');
   expect(await readyCount()).toBe(2);
   await eventually(async () => {
-    const { conditions } = await machine.status();
+    const { conditions } = (await machine.status()).health;
     expect(conditions.map(({ id }) => id)).toEqual(expect.arrayContaining(['inherited-name/site', 'local-ports/site']));
   });
 
