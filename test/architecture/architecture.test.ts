@@ -17,6 +17,12 @@ test('the source follows the architecture rules', () => {
   expect(violations).toEqual([]);
 });
 
+test('each property is awaited, because its test would otherwise end before it fails', () => {
+  const files = [...sourceFiles(), ...sourceFiles('test')];
+
+  expect(files.filter((path) => /(?<!await )fc\.assert\(/.test(readFileSync(path, 'utf8')))).toEqual([]);
+});
+
 describe('reports one planted violation of each rule', () => {
   const planted: readonly (readonly [rule: string, path: string, source: string])[] = [
     ['package', 'src/unlisted/box.ts', ''],

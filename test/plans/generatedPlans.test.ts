@@ -73,7 +73,7 @@ const mounting = fc.record({
 });
 const earlierVolumes = fc.subarray(['project.data', 'project.data.uploads']);
 
-test('each write through a mount is kept, and all mounts of its path show it (CONT-13)', () => {
+test('each write through a mount is kept, and all mounts of its path show it (CONT-13)', async () => {
   let accepted = 0;
 
   const property = fc.property(fc.array(mounting, { minLength: 1, maxLength: 3 }), earlierVolumes, (all, volumes) => {
@@ -107,7 +107,7 @@ test('each write through a mount is kept, and all mounts of its path show it (CO
       for (const line of others) expect(placeOf(plan.services[i], line.replace('named:', ''))).toBeDefined();
   });
 
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
   expect(accepted).toBeGreaterThan(runs.numRuns / 3);
 });
 
@@ -142,7 +142,7 @@ const guarded = fc.record({
 const neighbours = fc.constantFrom({}, { other: { image: 'b', ports: ['3000:3000'] } });
 const domains = fc.subarray(['example.org', 'web=web.example.org', 'web=example.org/app']);
 
-test('a service whose labels guard it gets no request without a password (GUARD-1)', () => {
+test('a service whose labels guard it gets no request without a password (GUARD-1)', async () => {
   let served = 0;
 
   const property = fc.property(guarded, neighbours, domains, (web, others, domains) => {
@@ -153,7 +153,7 @@ test('a service whose labels guard it gets no request without a password (GUARD-
     expect(service.basicAuth).toBeDefined();
   });
 
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
   expect(served).toBeGreaterThan(runs.numRuns / 10);
 });
 
@@ -169,7 +169,7 @@ const ownService = fc.record(
   { requiredKeys: [] },
 );
 
-test('selfman.yaml keeps each VOLUME that is not temporary, and no port bypasses a password', () => {
+test('selfman.yaml keeps each VOLUME that is not temporary, and no port bypasses a password', async () => {
   let accepted = 0;
 
   const property = fc.property(ownService, paths, (settings, volumes) => {
@@ -195,7 +195,7 @@ test('selfman.yaml keeps each VOLUME that is not temporary, and no port bypasses
     expect(publicPortsOf(service).map(({ target }) => target)).not.toContain(80);
   });
 
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
   expect(accepted).toBeGreaterThan(runs.numRuns / 4);
 });
 

@@ -143,11 +143,11 @@ describe.each(releases)('at feature level $level this build computes what $commi
     }
   });
 
-  test('random commands on strings, hashes, sets, lists and sorted sets', () => {
+  test('random commands on strings, hashes, sets, lists and sorted sets', async () => {
     const anyCommands = fc.oneof(anyCommand, anyCollectionCommand, anyListCommand, anySortedCommand);
     const anyStep = fc.record({ command: anyCommands, laterMs: fc.nat(30), hasCheckpoint: fc.boolean() });
     const anySteps = fc.array(anyStep, { minLength: 20, maxLength: 80 }) as fc.Arbitrary<Step[]>;
-    fc.assert(
+    await fc.assert(
       fc.property(anySteps, (steps) => compare(makeReleased, level, steps)),
       { numRuns: 300 },
     );

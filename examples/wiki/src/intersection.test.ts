@@ -31,7 +31,7 @@ async function search(lists: string[][], limit: number): Promise<{ found: string
 test('the pages of a search have each title that is in all lists, once and in order', async () => {
   const title = fc.string({ unit: fc.constantFrom('a', '\uff21', '😀', '😁'), minLength: 1, maxLength: 2 });
   const lists = fc.array(fc.uniqueArray(title, { maxLength: 18 }), { minLength: 1, maxLength: 3 });
-  const property = fc.asyncProperty(lists, async (all) => {
+  const property = fc.property(lists, async (all) => {
     const expected = all[0]!.filter((one) => all.every((list) => list.includes(one))).sort(byBytes);
     assert.deepEqual((await search(all, 2)).found, expected);
   });

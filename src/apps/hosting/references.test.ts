@@ -27,14 +27,14 @@ test.each(['${', '${}', '${1}', '${A:=b}', '${A:-b', '${EMPTY:?}', '${NONE?}'])(
   expect(expand(template, lookUp).ok).toBe(false),
 );
 
-test('an escaped text and a value stay as they are', () => {
+test('an escaped text and a value stay as they are', async () => {
   const property = fc.property(anyText, anyText, (text, value) => {
     expect(expand(`${asTemplate(text)}\${A}${asTemplate(text)}`, () => value)).toEqual(success(text + value + text));
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });
 
-test('a template uses only the variables that are listed for it', () => {
+test('a template uses only the variables that are listed for it', async () => {
   const property = fc.property(anyText, (template) => {
     const listed = referencesIn(template);
     const ifListed = (name: string) =>
@@ -42,5 +42,5 @@ test('a template uses only the variables that are listed for it', () => {
 
     expect(expand(template, ifListed)).toEqual(expand(template, lookUp));
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });

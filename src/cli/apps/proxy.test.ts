@@ -15,7 +15,7 @@ test('ports', () => {
   for (const text of ['0', '65536', 'a', '1:2:3', ':80']) expect(() => parsePorts(text)).toThrow(Exit);
 });
 
-test('a URL gives back any user, password and database', () => {
+test('a URL gives back any user, password and database', async () => {
   const name = fc.string({ minLength: 1 }).filter((text) => !/^\.\.?$/.test(text));
   const keepsParts = fc.property(name, name, name, (user, password, database) => {
     const url = new URL(urlOf({ scheme: 'postgres', user, password, database }, 5));
@@ -24,5 +24,5 @@ test('a URL gives back any user, password and database', () => {
     expect([url.host, ...parts]).toEqual(['127.0.0.1:5', user, password, database]);
   });
 
-  fc.assert(keepsParts, { seed: 1 });
+  await fc.assert(keepsParts, { seed: 1 });
 });

@@ -15,7 +15,7 @@ test.each([
   expect(parseEnvFile(text)).toEqual(success(values));
 });
 
-test('quoted values keep all their lines, and a stray line between them is named', () => {
+test('quoted values keep all their lines, and a stray line between them is named', async () => {
   const value = fc.string({ unit: fc.constantFrom(...'ab =#"\n\\ü') }).map((text) => `<${text}>`);
   const files = fc.dictionary(fc.stringMatching(/^[A-Z][A-Z_]{0,8}$/), value, { noNullPrototype: true });
   const property = fc.property(files, fc.nat(), (values, position) => {
@@ -24,5 +24,5 @@ test('quoted values keep all their lines, and a stray line between them is named
     const withStray = lines.toSpliced(position % (lines.length + 1), 0, 'stray line');
     expect(parseEnvFile(withStray.join('\n'))).toMatchObject({ ok: false, error: 'stray line' });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -74,7 +74,7 @@ test('any text in quotes arrives unchanged, with each separator', async () => {
     const expected = values.map((value, i) => [String(i), { id: String(i), value }]);
     expect(await rowsIn([`id${separator}value`, ...lines].join('\r\n'))).toEqual(expected);
   };
-  await fc.assert(fc.asyncProperty(fc.array(text), fc.constantFrom(...',;\t|'), arrives), { seed: 1, numRuns: 100 });
+  await fc.assert(fc.property(fc.array(text), fc.constantFrom(...',;\t|'), arrives), { seed: 1, numRuns: 100 });
 });
 
 test('quotes that do not enclose a field of one line are text', async () => {

@@ -4,9 +4,9 @@ import { bytesEqual, bytesOfText, textOfBytes } from './bytes.ts';
 
 const alphabet = ['a', 'é', '漢', '😀', '\0', '�'];
 
-test('texts of any length and alphabet are encoded as UTF-8 like on the platform, and decoded again', () => {
+test('texts of any length and alphabet are encoded as UTF-8 like on the platform, and decoded again', async () => {
   const parts = fc.array(fc.tuple(fc.constantFrom(...alphabet), fc.nat({ max: 5_000 })), { maxLength: 6 });
-  fc.assert(
+  await fc.assert(
     fc.property(parts, (made) => {
       const text = made.map(([one, count]) => one.repeat(count)).join('');
       const bytes = bytesOfText(text);

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { latin1FromBytes } from './latin1.ts';
 
-test('any part of any bytes becomes one character per byte', () => {
-  fc.assert(
+test('any part of any bytes becomes one character per byte', async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(200), fc.nat(200), (bytes, one, other) => {
       const at = Math.min(one, other, bytes.length);
       const end = Math.min(Math.max(one, other), bytes.length);

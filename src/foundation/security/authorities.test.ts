@@ -25,13 +25,13 @@ test('a saved key is read with its earlier ones, also with the line ends of Wind
     expect(authoritiesIn(saved)).toEqual(both);
 });
 
-test('a key without its own certificate is refused, and no cut file is read as another key', () => {
+test('a key without its own certificate is refused, and no cut file is read as another key', async () => {
   expect(authoritiesIn(current.key + old.certificate)).toBeUndefined();
   expect(authoritiesIn(current.certificate)).toBeUndefined();
   const text = textOfAuthorities({ authority: current });
   const isSafe = (at: number, length: number): boolean =>
     [undefined, current.key].includes(authoritiesIn(text.slice(0, at) + text.slice(at + length))?.authority.key);
-  fc.assert(fc.property(fc.nat(text.length), fc.integer({ min: 1, max: 80 }), isSafe), { seed: 1 });
+  await fc.assert(fc.property(fc.nat(text.length), fc.integer({ min: 1, max: 80 }), isSafe), { seed: 1 });
 });
 
 test('only the newest earlier authorities are kept, each once', () => {

@@ -2,8 +2,8 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { monthOf, weekOf } from './calendar.ts';
 
-test('a month ends with its last millisecond in UTC', () => {
-  fc.assert(
+test('a month ends with its last millisecond in UTC', async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -1_000, max: 10_000 }), (month) => {
       const firstMs = Date.UTC(1970, month, 1);
 

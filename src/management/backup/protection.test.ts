@@ -5,11 +5,11 @@ import { isBucketAhead, lockEndMs, protectionPauseMs } from './protection.ts';
 const dayMs = 86_400_000;
 const nowMs = Date.UTC(2027, 0, 1);
 
-test('a lock covers the protected time up to the next pass, and half of it more at most (BACKUP-15)', () => {
+test('a lock covers the protected time up to the next pass, and half of it more at most (BACKUP-15)', async () => {
   const settings = fc.integer({ min: 60_000, max: 365 * dayMs });
   const stored = fc.option(fc.integer({ min: nowMs - 999 * dayMs, max: nowMs + 999 * dayMs }), { nil: undefined });
 
-  fc.assert(
+  await fc.assert(
     fc.property(settings, stored, (protectMs, presentMs) => {
       const endMs = lockEndMs(presentMs, nowMs, protectMs);
 

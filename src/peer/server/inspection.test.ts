@@ -57,13 +57,13 @@ test('a kernel that was replaced under its name needs a reboot, unless its time 
   expect([50, 500, 5_000].map(reasonAt)).toEqual([undefined, 'Linux 6.1 was updated after the boot', undefined]);
 });
 
-test('any output gives a report with a plain name of the distribution', () => {
+test('any output gives a report with a plain name of the distribution', async () => {
   const line = fc.tuple(
     fc.constantFrom('upgrade Inst ', 'fixed ', 'kernel ', 'running ', 'replaced ', 'distribution '),
     fc.string(),
   );
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line), (lines) =>
       /^[\w.-]+$/.test(parseInspection(lines.map((one) => one.join('')).join('\n')).distribution.id),
     ),

@@ -320,8 +320,8 @@ function converse(chunks: readonly Uint8Array[]): string {
   return client.replies() + (client.isClosed ? '<closed>' : '');
 }
 
-test('the replies do not depend on how the bytes are split', () => {
-  fc.assert(
+test('the replies do not depend on how the bytes are split', async () => {
+  await fc.assert(
     fc.property(anyStream, fc.array(fc.nat(40), { minLength: 1, maxLength: 30 }), (stream, cuts) => {
       const bytes = bytesOfText(stream.join(''));
       const chunks: Uint8Array[] = [];
@@ -336,8 +336,8 @@ test('the replies do not depend on how the bytes are split', () => {
   );
 });
 
-test('any bytes are answered or close the connection', () => {
-  fc.assert(
+test('any bytes are answered or close the connection', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 8 }), (chunks) => {
       const replies = converse([...chunks, bytesOfText('\r\nPING\r\n')]);
       expect(typeof replies).toBe('string');
@@ -346,7 +346,7 @@ test('any bytes are answered or close the connection', () => {
   );
 });
 
-test('a pipeline gives the same replies as its commands one by one', () => {
+test('a pipeline gives the same replies as its commands one by one', async () => {
   const anyCommand = fc.constantFrom(
     'INCR n',
     'GET n',
@@ -358,7 +358,7 @@ test('a pipeline gives the same replies as its commands one by one', () => {
     'MULTI',
     'EXEC',
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyCommand, { maxLength: 40 }), (commands) => {
       const pipelined = new TestGateway().connect();
       pipelined.send(commands.map((command) => `${command}\r\n`).join(''));

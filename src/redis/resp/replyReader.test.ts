@@ -30,11 +30,11 @@ function repliesIn(bytes, chunkBytes) {
   return replies;
 }
 
-test('replies are read as they were written, wherever the stream is split', () => {
+test('replies are read as they were written, wherever the stream is split', async () => {
   const property = fc.property(fc.array(reply), fc.integer({ min: 1, max: 40 }), (replies, chunkBytes) => {
     expect(repliesIn(Buffer.from(replies.map(encoded).join('')), chunkBytes)).toEqual(replies);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });
 
 test('a long list is read in small chunks, for which starting again at each would take hours', () => {

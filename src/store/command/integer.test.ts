@@ -5,8 +5,8 @@ import { addIntegers, integer, integerOf, parseInteger } from './integer.ts';
 
 const any64 = fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n });
 
-test('64-bit integers are parsed, formatted and added exactly', () => {
-  fc.assert(
+test('64-bit integers are parsed, formatted and added exactly', async () => {
+  await fc.assert(
     fc.property(any64, any64, (a, b) => {
       expect(parseInteger(bytesOfText(String(a)))).toBe(integerOf(a));
       expect(parse(integer, encode(integer, integerOf(a)))).toEqual({ ok: true, value: integerOf(a) });

@@ -224,8 +224,8 @@ const anyStep = fc.record({
   isSaved: fc.boolean(),
 });
 
-test('every command for collections has the same effect as on maps, whether rows are in memory or on disk', () => {
-  fc.assert(
+test('every command for collections has the same effect as on maps, whether rows are in memory or on disk', async () => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 40 }), (steps) => {
       const state = new LoggedState();
       const model = new Model();

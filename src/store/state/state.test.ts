@@ -206,8 +206,8 @@ const anyStep = fc.record({
   next: fc.constantFrom('nothing', 'freeze', 'settle', 'reload'),
 });
 
-test('the moments of checkpoints and reloads change no result and no row', () => {
-  fc.assert(
+test('the moments of checkpoints and reloads change no result and no row', async () => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 25 }), (steps) => {
       const plain = new LoggedState();
       const disturbed = new LoggedState();

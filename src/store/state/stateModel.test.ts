@@ -190,8 +190,8 @@ function told(answer: Answer): string {
 
 const anyStep = fc.record({ passMs: fc.nat(20), isTransaction: fc.boolean(), commands: fc.array(anyCommand) });
 
-test('every command has the same effect as on a map of strings', () => {
-  fc.assert(
+test('every command has the same effect as on a map of strings', async () => {
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 20 }), (steps) => {
       const state = new LoggedState();
       const model = new Model();

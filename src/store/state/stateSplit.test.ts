@@ -42,13 +42,13 @@ function moment(cell: LoggedState, kind: 'frozen' | 'settled' | 'none'): void {
   if (kind === 'settled') cell.checkpoint();
 }
 
-test('a split gives each part its keys, versions and expiries, whatever was on disk', () => {
+test('a split gives each part its keys, versions and expiries, whatever was on disk', async () => {
   const anyMoment = fc.constantFrom('none' as const, 'settled' as const);
   const anyOne = fc.oneof(anyCommand, anyCollectionCommand, anyListCommand, anySortedCommand);
   const steps = fc.array(fc.record({ command: anyOne, passMs: fc.nat(20), moment: anyMoment }), { maxLength: 30 });
   const anyLast = fc.constantFrom('none' as const, 'settled' as const, 'frozen' as const);
   const keys = fc.constantFrom('a', 'aa', 'b', 'c', '\xff');
-  fc.assert(
+  await fc.assert(
     fc.property(steps, steps, anyLast, keys, (before, since, last, at) => {
       const whole = new LoggedState();
       const cell = new LoggedState();

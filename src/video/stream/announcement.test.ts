@@ -28,12 +28,12 @@ test('a piece is valid only at its own index', () => {
   expect(isPieceOf(noble, announcement, 3, new Uint8Array(0))).toBe(false);
 });
 
-test('no changed or truncated announcement is accepted', () => {
+test('no changed or truncated announcement is accepted', async () => {
   const { signed } = announcement;
   const property = fc.property(fc.nat(signed.length - 1), fc.integer({ min: 1, max: 255 }), (at, bits) => {
     const changed = readAnnouncement(signed.with(at, signed[at]! ^ bits));
     expect(changed !== undefined && isAuthentic(noble, publicKey, changed)).toBe(false);
     expect(readAnnouncement(signed.subarray(0, at))).toBeUndefined();
   });
-  fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { seed: 1, numRuns: 60 });
 });

@@ -42,20 +42,15 @@ async function read(input: Buffer | string, chunkBytes = 65_536) {
 }
 
 test('all revisions are read in order, however the input is packed and split', async () => {
-  const property = fc.asyncProperty(
-    anyPages,
-    fc.boolean(),
-    fc.integer({ min: 1, max: 99 }),
-    async (pages, isGzip, size) => {
-      const { pairs, error } = await read(isGzip ? gzipSync(bytesOf(pages)) : bytesOf(pages), size);
-      assert.deepEqual([pairs, error], [pages.flatMap(({ title, texts }) => texts.map((text) => [title, text])), '']);
-    },
-  );
+  const property = fc.property(anyPages, fc.boolean(), fc.integer({ min: 1, max: 99 }), async (pages, isGzip, size) => {
+    const { pairs, error } = await read(isGzip ? gzipSync(bytesOf(pages)) : bytesOf(pages), size);
+    assert.deepEqual([pairs, error], [pages.flatMap(({ title, texts }) => texts.map((text) => [title, text])), '']);
+  });
   await fc.assert(property, runs);
 });
 
 test('a truncated dump yields exactly its complete revisions, and then an error', async () => {
-  const property = fc.asyncProperty(anyPages, fc.nat(), async (pages, position) => {
+  const property = fc.property(anyPages, fc.nat(), async (pages, position) => {
     const whole = bytesOf(pages);
     const part = whole.subarray(0, position % whole.length);
     const expected = (await read(whole)).pairs.slice(0, part.toString().split('</revision>').length - 1);

@@ -20,7 +20,7 @@ function changed(changes: readonly Change[], sideOf: (i: number) => string): str
   return paragraphs.join('\n\n');
 }
 
-test('a change of one side, or the same change of both, is the result', () => {
+test('a change of one side, or the same change of both, is the result', async () => {
   const property = fc.property(anyText, anyText, (base, text) => {
     for (const [theirs, mine] of [
       [base, text],
@@ -29,10 +29,10 @@ test('a change of one side, or the same change of both, is the result', () => {
     ] as const)
       assert.deepEqual(merge(base, theirs, mine), { text, conflicts: [] });
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });
 
-test('changes of different paragraphs are all applied, also of adjacent ones', () => {
+test('changes of different paragraphs are all applied, also of adjacent ones', async () => {
   const property = fc.property(fc.array(fc.tuple(change, fc.constantFrom('theirs', 'mine'))), (plan) => {
     const textOf = (...sides: string[]) =>
       changed(
@@ -44,10 +44,10 @@ test('changes of different paragraphs are all applied, also of adjacent ones', (
       conflicts: [],
     });
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });
 
-test('no new text is lost, and two edits of one paragraph conflict', () => {
+test('no new text is lost, and two edits of one paragraph conflict', async () => {
   const property = fc.property(fc.array(fc.tuple(change, change)), (plan) => {
     const base = changed(
       plan.map(() => 'keep'),
@@ -69,7 +69,7 @@ test('no new text is lost, and two edits of one paragraph conflict', () => {
       assert.ok(conflicts.some((one) => one.theirs.includes(`theirs${i}.`) && one.mine.includes(`mine${i}.`)));
     });
   });
-  fc.assert(property, runs);
+  await fc.assert(property, runs);
 });
 
 test('a new last paragraph does not conflict with an edit of the one before it', () => {

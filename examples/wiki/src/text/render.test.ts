@@ -88,7 +88,7 @@ test('links with a disguised scheme lose their target', () => {
     assert.equal(htmlOf(`<a href="${href}">a</a>`), '<p><a href>a</a></p>');
 });
 
-test('no text yields a script, a handler, a style or a link with another scheme', () => {
+test('no text yields a script, a handler, a style or a link with another scheme', async () => {
   const pieces = `<script> </script> <img <svg <a <div <td <pre> <nowiki> </nowiki> <!-- --> > " ' = / onerror=x style=x id=x
     href= href="javascript:x" javascript:x java&#9;script:x &#60; &quot; [ ] ( ) [[ ]] {{ }} {| |} | https://example.org/ </article>`;
   const text = fc.array(fc.constantFrom(' ', ' ', '\n', ...pieces.split(/\s+/)), { maxLength: 25, size: 'max' });
@@ -97,5 +97,5 @@ test('no text yields a script, a handler, a style or a link with another scheme'
   const property = fc.property(text, fc.constantFrom<Format>('markdown', 'wikitext', 'plain'), (parts, format) => {
     for (const tag of htmlOf(parts.join(''), format).match(/<[^>]*>?/g) ?? []) assert.match(tag, safeTag);
   });
-  fc.assert(property, { seed: 41, numRuns: 5_000 });
+  await fc.assert(property, { seed: 41, numRuns: 5_000 });
 });

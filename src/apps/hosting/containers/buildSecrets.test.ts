@@ -27,10 +27,10 @@ test.each(['SELFMAN_REGISTRIES', 'SELFMAN_VALUE_1', 'a-b'])('build_secrets refus
   expect(parsed).toMatchObject({ error: [{ text: expect.stringContaining('Invalid build_secrets') }] });
 });
 
-test('the id of a mount is found in any order of its options', () => {
+test('the id of a mount is found in any order of its options', async () => {
   const options = fc.shuffledSubarray(['type=secret', 'id=KEY', 'target=/a/b', 'required', 'env=X'], { minLength: 5 });
 
-  fc.assert(
+  await fc.assert(
     fc.property(options, (all) => {
       expect(buildSecretsOf(planOfDockerfile(`FROM a\nRUN --mount=${all.join()} true`))).toEqual(['KEY']);
     }),

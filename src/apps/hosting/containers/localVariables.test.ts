@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { withVariables } from './localVariables.ts';
 
-test('after any changes a value has the last text of each variable', () => {
+test('after any changes a value has the last text of each variable', async () => {
   const change = fc.tuple(fc.constantFrom('A', 'B'), fc.string({ unit: 'grapheme' }));
   const spans = ['A', 'B', 'A'].map((name, at) => ({ name, start: 1 + 2 * at, length: 1 }));
 
@@ -13,5 +13,5 @@ test('after any changes a value has the last text of each variable', () => {
 
     expect(last.text).toBe(`<${A}:${B}@${A}>`);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

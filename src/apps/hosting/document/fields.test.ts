@@ -91,7 +91,7 @@ test.each([
   expect(error.map(textOfProblem)).toEqual([expect.stringContaining(problem)]);
 });
 
-test('a peer accepts each file that the client accepts, and each refusal names the setting', () => {
+test('a peer accepts each file that the client accepts, and each refusal names the setting', async () => {
   const word = fc.constantFrom('a', 'A', '/a', '../a', 'db', '1', '0', '1s');
   const times = fc.constantFrom(1, 2, 51, 257, 1_001);
   const text = fc.oneof(
@@ -119,7 +119,7 @@ test('a peer accepts each file that the client accepts, and each refusal names t
     if (parsed.ok) expect(planSchema.safeParse(parsed.value).error).toBeUndefined();
     else expect(parsed.error.map(textOfProblem).join()).toMatch(new RegExp(subjects[name] ?? name));
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });
 
 test.each([

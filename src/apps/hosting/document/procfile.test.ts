@@ -18,7 +18,7 @@ test('each line that cannot run is named', () => {
   expect(parsed).toMatchObject({ error: [{ line: 2 }, { line: 3 }, { line: 4 }, { line: 5 }] });
 });
 
-test('no line is dropped without a word', () => {
+test('no line is dropped without a word', async () => {
   const line = fc
     .array(fc.constantFrom('web', 'release', 'a', '_', ':', ' ', '\t', '#', '.'))
     .map((parts) => parts.join(''));
@@ -29,5 +29,5 @@ test('no line is dropped without a word', () => {
     if (parsed.ok) expect(parsed.value.services.length + Number(parsed.value.prepare !== '')).toBe(meant.length);
     else for (const problem of parsed.error) expect(meant).toContain(lines[problem.line - 1]);
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });

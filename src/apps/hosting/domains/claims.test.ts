@@ -156,7 +156,7 @@ test.each([
   expect(system.at(address)).toBe(winner);
 });
 
-test('only a transfer takes requests from an application that still names their address (DOMAIN-1)', () => {
+test('only a transfer takes requests from an application that still names their address (DOMAIN-1)', async () => {
   const names = fc.constantFrom('a', 'b', 'c');
   const addresses = ['x.org', 'x.org/p', 'x.org/p/q', 'y.org'];
   const step = fc.record({
@@ -185,7 +185,7 @@ test('only a transfer takes requests from an application that still names their 
       expect(system.reconcile().apps.every((one, i) => one === settled[i])).toBe(true);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
 test.each([
@@ -197,11 +197,11 @@ test.each([
   `example.org/${'a'.repeat(300)}`,
 ])('"%s" is no address', (text) => expect(parseAddress(text)).toMatchObject({ ok: false }));
 
-test('any text is refused, or is read again from its own output', () => {
+test('any text is refused, or is read again from its own output', async () => {
   const texts = fc.oneof(fc.string(), fc.stringMatching(/^[a-cA./-]{1,12}$/));
   const property = fc.property(texts, (text) => {
     const parsed = parseAddress(text);
     if (parsed.ok) expect(parseAddress(textOfAddress(parsed.value))).toEqual(parsed);
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });

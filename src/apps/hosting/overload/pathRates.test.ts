@@ -25,7 +25,7 @@ test('a rate keeps its counts over orders, refills evenly, and leaves other requ
   expect(rates.take('a', 'POST', limit.path, 30_000)).toBeUndefined();
 });
 
-test('no spelling of a path evades its rate (LOAD-6)', () => {
+test('no spelling of a path evades its rate (LOAD-6)', async () => {
   const rates = usedUp();
   const slash = fc.constantFrom('/', '//', '/./', '/x/../', '/x/%2E%2e/', '%2f', '\\', '/;a=b/');
   const letter = (one: string) => fc.constantFrom(one, one.toUpperCase(), `%${one.charCodeAt(0).toString(16)}`);
@@ -33,7 +33,7 @@ test('no spelling of a path evades its rate (LOAD-6)', () => {
   const ending = fc.constantFrom('', '/', '?a=/../b', '#a', '.json', ';a', '/below', '%20');
 
   const isRefused = (parts: string[]) => rates.take('a', 'POST', parts.join(''), 0) !== undefined;
-  fc.assert(fc.property(fc.tuple(...pieces, ending), isRefused), { seed: 1, numRuns: 500 });
+  await fc.assert(fc.property(fc.tuple(...pieces, ending), isRefused), { seed: 1, numRuns: 500 });
 });
 
 test('a full table drops light clients, and keeps the heavy one (LOAD-3)', () => {

@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { settingsInCommand } from './postgresCommand.ts';
 
-test('all spellings of a setting mean the same, and the last value counts', () => {
+test('all spellings of a setting mean the same, and the last value counts', async () => {
   const name = fc.constantFrom('work_mem', 'TimeZone', 'pg_stat_statements.track');
   const spelling = fc.constantFrom(
     (key, value) => ['-c', `${key}=${value}`],
@@ -16,7 +16,7 @@ test('all spellings of a setting mean the same, and the last value counts', () =
 
     for (const program of [[], ['postgres']]) expect(settingsInCommand([...program, ...words]).value).toEqual(expected);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([

@@ -128,7 +128,7 @@ const step = fc.oneof(
   number.map((commit) => ['push', 'main', `c${commit}`]),
 );
 
-function checkRuns(dueOf?) {
+async function checkRuns(dueOf?) {
   const property = fc.property(fc.array(step, { minLength: 10, maxLength: 40 }), (steps) => {
     const world = new World(dueOf);
 
@@ -150,11 +150,11 @@ function checkRuns(dueOf?) {
       expect(world.liveCommitOf(`shop-pr-${pull.number}`)).toBe(world.heads.get(pull.branch));
   });
 
-  fc.assert(property, { seed: 108, numRuns: 500, endOnFailure: true });
+  await fc.assert(property, { seed: 108, numRuns: 500, endOnFailure: true });
 }
 
-test('SOURCE-1: pushes, force pushes and killed peers end at the heads, within the limit of previews', () => {
-  checkRuns();
+test('SOURCE-1: pushes, force pushes and killed peers end at the heads, within the limit of previews', async () => {
+  await checkRuns();
 });
 
 test.each([
@@ -163,8 +163,8 @@ test.each([
     (source, states) => dueTargetsOf(source, states).filter(({ attempts }) => attempts.at(-1)?.state !== 'building'),
   ],
   ['ignores the limit', (source, states) => dueTargetsOf({ ...source, previewsMax: 9 }, states)],
-])('that check finds a loop that %s', (_name, mutant) => {
-  expect(() => checkRuns(mutant)).toThrow('Property failed');
+])('that check finds a loop that %s', async (_name, mutant) => {
+  await expect(checkRuns(mutant)).rejects.toThrow('Property failed');
 });
 
 function worldWithTwoReleases() {

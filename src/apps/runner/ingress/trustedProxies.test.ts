@@ -35,7 +35,7 @@ test('a trusted proxy names the client and its scheme, so a request with TLS is 
   expect(await ask(port)).toMatchObject({ status: 308, headers: { location: 'https://shop.test/' } });
 });
 
-test('every text that counts as a network can be used as one', () => {
+test('every text that counts as a network can be used as one', async () => {
   const texts = ['2001:db8::/32', '203.0.113.7', 'example.org', '203.0.113.0/33', '203.0.113.0/', ''];
   expect(texts.filter(isNetwork)).toEqual(texts.slice(0, 2));
   const address = fc.oneof(fc.ipV4(), fc.ipV6(), fc.string());
@@ -43,7 +43,7 @@ test('every text that counts as a network can be used as one', () => {
   const property = fc.property(fc.oneof(address, network).filter(isNetwork), (text) => {
     expect(() => new TrustedProxies([text])).not.toThrow();
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('the scheme wss of a trusted proxy counts as https', async () => {

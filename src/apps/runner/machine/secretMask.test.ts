@@ -22,10 +22,10 @@ test.each([
   expect(masked(values, bytesOf(output))).toBe(expected);
 });
 
-test('exactly the secrets are masked, wherever the chunks end', () => {
+test('exactly the secrets are masked, wherever the chunks end', async () => {
   const text = (minLength: number) => fc.string({ unit: fc.constantFrom('a', 'b'), minLength, maxLength: 7 });
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(text(4), { maxLength: 4 }), fc.array(text(0)), (values, chunks) => {
       const output = chunks.join('');
       const letters = [...output];

@@ -156,10 +156,10 @@ class Believer {
 const act = fc.tuple(fc.nat(15), fc.nat(40), fc.nat(40));
 
 describe('a continuous query', () => {
-  test.each([false, true])('reports the same as repeated evaluation (components shared: %s)', (isShared) => {
+  test.each([false, true])('reports the same as repeated evaluation (components shared: %s)', async (isShared) => {
     let replacements = 0;
     const kept = isShared ? act : act.filter(([kind]) => kind !== 14);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(kept, { minLength: 1, maxLength: 5 }), { maxLength: 25 }), (turns) => {
         const building = new Building();
         const { system } = building.rig;

@@ -119,9 +119,9 @@ describe('a channel', () => {
     );
   });
 
-  test('neither loses, duplicates nor reorders events, whatever is done to it', () => {
+  test('neither loses, duplicates nor reorders events, whatever is done to it', async () => {
     const act = fc.constantFrom('hold', 'resume', 'unplug', 'plug', 'add', 'run', 'stop', 'start');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(act, { maxLength: 60 }), (acts) => {
         const { rig, channel, context, user, seen, heard, add } = pair();
         const next = context.create(Counter, seen, { name: 'next' });

@@ -8,8 +8,8 @@ function ends(capacityBytes: number): { writer: SharedRingBuffer; reader: Shared
   return { writer, reader: new SharedRingBuffer(writer.shared) };
 }
 
-test('chunks are read whole, once and in order, however often the buffer wraps around', () => {
-  fc.assert(
+test('chunks are read whole, once and in order, however often the buffer wraps around', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.boolean(), fc.uint8Array({ maxLength: 700 })), { maxLength: 300 }), (acts) => {
       const { writer, reader } = ends(1024);
       const inside: Uint8Array[] = [];

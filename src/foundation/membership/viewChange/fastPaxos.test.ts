@@ -45,13 +45,13 @@ describe('a coordinator', () => {
     expect(round.promised(2, { ballot: { round: 1, coordinator: 2 }, generations: [8] })).toEqual([7]);
   });
 
-  test('MEM-4: proposes what the fast round decided, whichever majority answers', () => {
+  test('MEM-4: proposes what the fast round decided, whichever majority answers', async () => {
     const cases = fc.record({
       electors: fc.integer({ min: 1, max: 40 }),
       dissent: fc.array(fc.integer({ min: 1, max: 3 }), { maxLength: 40 }),
       order: fc.array(fc.nat(), { minLength: 40, maxLength: 40 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ({ electors, dissent, order }) => {
         const votes: (Accepted | undefined)[] = Array.from({ length: electors }, (_, i) => {
           if (i < fastQuorum(electors)) return { ballot: fast, generations: [100] };

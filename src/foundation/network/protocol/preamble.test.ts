@@ -11,14 +11,14 @@ const preamble = fc.oneof(
   fc.record({ kind: fc.constant('stream'), channel: token, service: fc.constantFrom('runner', 'http', 'store') }),
 );
 
-test('a preamble is read as it was written', () => {
+test('a preamble is read as it was written', async () => {
   const property = fc.property(preamble, (one) => {
     expect(parsePreamble(formatPreamble(one))).toEqual(one);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-test('no other line is a preamble', () => {
+test('no other line is a preamble', async () => {
   const word = fc.oneof(
     fc.constantFrom('channel', 'ticket', 'stream', 'runner', 'proof', 'key', ''),
     token,
@@ -29,7 +29,7 @@ test('no other line is a preamble', () => {
     const parsed = parsePreamble(line);
     return parsed === undefined || formatPreamble(parsed) === line;
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });
 
 test('no frame of the store begins like a preamble', () => {

@@ -40,7 +40,7 @@ test('none sets nothing, and only protections have it', () => {
 
 test('a restored policy keeps each group in which it would end a protection', () => {
   const otherAlerts = 'alerts: { slack: "https://example.org/c", heartbeat: "https://example.org/d" }';
-  const restored = parsePolicy(`scrub: 5 h\nbackup.folder: /srv/old\n${otherAlerts}`).value;
+  const restored = parsePolicy(`scrub: 5 h\nbackup: { folder: /srv/old, keep: 3 }\n${otherAlerts}`).value;
 
   const { values, kept } = withProtectionsOf(before, restored);
 

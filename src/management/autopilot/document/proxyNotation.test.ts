@@ -13,7 +13,7 @@ test('proxies are networks, addresses and the word cloudflare, and an invalid en
     expect(parsePolicy(`proxies: cloudflare, ${entry}`).error[0].text).toContain(`Invalid proxies: ${entry}.`);
 });
 
-test('the ingress can use each network that is accepted', () => {
+test('the ingress can use each network that is accepted', async () => {
   const network = fc.tuple(fc.oneof(fc.ipV4(), fc.ipV6(), fc.ipV4Extended()), fc.nat(140)).map((one) => one.join('/'));
   const property = fc.property(network.map(proxies.parse).filter(Boolean), (stored) => {
     const [address, bits] = stored.split('/');
@@ -22,5 +22,5 @@ test('the ingress can use each network that is accepted', () => {
     expect(proxies.parse(stored)).toBe(stored);
   });
 
-  fc.assert(property, { seed: 106 });
+  await fc.assert(property, { seed: 106 });
 });

@@ -32,12 +32,12 @@ test.each([
   '02:00-05:00 Mars/Base',
 ])('%j is no window', (text) => expect(MaintenanceWindow.parse(text)).toBeUndefined());
 
-test('any window that is accepted opens and ends twice within 15 days', () => {
+test('any window that is accepted opens and ends twice within 15 days', async () => {
   const time = fc.tuple(fc.nat(25), fc.nat(61)).map(([hour, minute]) => `${hour}:${String(minute).padStart(2, '0')}`);
   const days = fc.oneof(fc.constantFrom('', 'Sun ', 'Sat-Mon ', 'tue,thu '), fc.string({ maxLength: 4 }));
   const zone = fc.constantFrom('', ' Europe/Berlin', ' Australia/Lord_Howe', ' x');
 
-  fc.assert(
+  await fc.assert(
     fc.property(days, time, time, zone, fc.nat(8_760), (named, from, to, place, hour) => {
       const window = MaintenanceWindow.parse(`${named}${from}-${to}${place}`);
       const fromMs = Date.UTC(2027, 0, 1, hour);

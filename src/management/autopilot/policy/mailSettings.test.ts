@@ -43,7 +43,7 @@ test.each([
   expect(mailFaultIn(text)).toContain(fault);
 });
 
-test('any encoded login arrives unchanged, and no mailbox has a character that ends a command or a header', () => {
+test('any encoded login arrives unchanged, and no mailbox has a character that ends a command or a header', async () => {
   const text = fc.string({ unit: 'binary', minLength: 1 });
   const property = fc.property(
     text,
@@ -57,5 +57,5 @@ test('any encoded login arrives unchanged, and no mailbox has a character that e
     },
   );
 
-  fc.assert(property, { seed: 106 });
+  await fc.assert(property, { seed: 106 });
 });

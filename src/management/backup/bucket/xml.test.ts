@@ -8,8 +8,8 @@ const escapes: readonly ((character: string) => string)[] = [
   (character) => `&#x${character.charCodeAt(0).toString(16)};`,
 ];
 
-test('each text is read back, however it is escaped', () => {
-  fc.assert(
+test('each text is read back, however it is escaped', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string()), fc.constantFrom(...escapes), (keys, escaped) => {
       const entries = keys.map((key) => `<Version><Key>${key.replace(/[&<>"]/g, escaped)}</Key></Version>`);
       const xml = `<List><KeyMarker>a</KeyMarker><VersionIdMarker/>${entries.join('\n')}</List>`;

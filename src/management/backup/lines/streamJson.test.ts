@@ -4,7 +4,7 @@ import { idOf, idPartMax, type StreamItem } from '../../../store/command/index.t
 import { jsonLineOf, parseJsonLine } from './jsonLine.ts';
 import { elementOf } from './streamRow.ts';
 
-test('every item of a stream survives a line of JSON, whatever its bytes', () => {
+test('every item of a stream survives a line of JSON, whatever its bytes', async () => {
   const bytes = fc.uint8Array({ maxLength: 3 });
   const property = fc.property(fc.bigInt(1n, idPartMax), bytes, bytes, fc.nat(), (ms, first, second, count) => {
     const id = idOf(ms, 1n);
@@ -26,7 +26,7 @@ test('every item of a stream survives a line of JSON, whatever its bytes', () =>
     } as const;
     expect(parseJsonLine(Buffer.from(jsonLineOf(row)))).toEqual({ ok: true, value: row });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([

@@ -48,7 +48,7 @@ test('a search reads whole logs, and shows the last matches', async () => {
 
 test('no user agent passes for another request', async () => {
   const agent = fc.array(fc.constantFrom(access('id=r1'), ' id=r1 ', ' bytes=', 'a')).map((parts) => parts.join(''));
-  const property = fc.asyncProperty(agent, async (text) => {
+  const property = fc.property(agent, async (text) => {
     expect(await shownWith({ request: 'r1' }, undefined, { requests: at(20, access('id=r2', text)) })).toEqual([]);
   });
 

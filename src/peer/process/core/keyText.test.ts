@@ -16,10 +16,10 @@ test.each([
   expect(textOfKey(keyOfBytes(bytesOfText(text)))).toBe(shown);
 });
 
-test('the text of a key is parsed to the same key, also without its quotes', () => {
+test('the text of a key is parsed to the same key, also without its quotes', async () => {
   const key = fc.uint8Array({ maxLength: 12 }).map(keyOfBytes);
   const tricky = fc.array(fc.constantFrom('"', '\\', 'x', '4', '1', ' ', '\xff'), { maxLength: 9 });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.oneof(
         key,

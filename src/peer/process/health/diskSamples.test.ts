@@ -55,7 +55,7 @@ test('a sample that cannot be written is kept for the next write', async () => {
   expect(opened().values).toHaveLength(2);
 });
 
-test('a damaged or oversized file gives no forecast', () => {
+test('a damaged or oversized file gives no forecast', async () => {
   const tooLarge = JSON.stringify(Array.from({ length: 5_000 }, (_, i) => 5_000 - i));
   const property = fc.property(fc.oneof(fc.json(), fc.string()), (text) => {
     writeFileSync(file, text);
@@ -64,5 +64,5 @@ test('a damaged or oversized file gives no forecast', () => {
     expect([values.filter((one) => !(Number.isInteger(one) && one >= 0)), forecastOf(values)]).toEqual([[], undefined]);
   });
 
-  fc.assert(property, { seed: 106, examples: [[tooLarge], ['[1,null]'], ['[-1]'], ['[1,2']] });
+  await fc.assert(property, { seed: 106, examples: [[tooLarge], ['[1,null]'], ['[-1]'], ['[1,2']] });
 });

@@ -35,7 +35,7 @@ test.each([
   expect(parsed.error).not.toContain('secret');
 });
 
-test('git reads each accepted text as the address of a host', () => {
+test('git reads each accepted text as the address of a host', async () => {
   const parts = [
     'https://',
     'ssh://',
@@ -57,5 +57,5 @@ test('git reads each accepted text as the address of a host', () => {
   const property = fc.property(texts, (text) => {
     if (parseRepositoryUrl(text).ok) expect(text).toMatch(/^((https?|ssh):\/\/[^-/\s]|\w[\w.-]*@\w[\w.-]*:[^-])\S*$/);
   });
-  fc.assert(property, { seed: 108, numRuns: 20_000 });
+  await fc.assert(property, { seed: 108, numRuns: 20_000 });
 });

@@ -65,11 +65,11 @@ test('a leader whose followers are dead is not reported as the leader', () => {
   expect(told(alone, hintOf('a b c', 'c'), copy)).toMatchObject({ leader: '', survivesFailuresNow: -1 });
 });
 
-test('checking only a few peers finds the same shared failure domains as checking all', () => {
+test('checking only a few peers finds the same shared failure domains as checking all', async () => {
   const stand = fc.record({ zone: fc.constantFrom('', 'east', 'west', 'north'), host: fc.constantFrom('1', '2', '3') });
   const names = Array.from({ length: 12 }, (_, i) => (i % 3 === 2 ? `p${i - 1}/2` : `p${i}`));
   const stands = fc.array(stand, { minLength: names.length, maxLength: names.length });
-  fc.assert(
+  await fc.assert(
     fc.property(stands, fc.subarray(names, { minLength: 1, maxLength: 7 }), fc.subarray(names), (all, some, dead) => {
       const { peers, ...view } = viewOf(names.join(' '), all);
       const seen = peers.map((peer): PeerInfo => (dead.includes(peer.name) ? { ...peer, status: 'dead' } : peer));

@@ -127,28 +127,31 @@ test('rules for Redis commands apply to the calls that do the same', () => {
   expect(allowed).toEqual([0, 3, 4, 5, 6, 9, 10].map((index) => foreign[index]));
 });
 
-test.each(['shop', 'shop.data'])('no request of %s, valid or damaged, shows or changes a key of others', (user) => {
-  const { login } = setUp();
-  const client = login(user);
-  const root = login('root');
-  const anyRequest = fc.oneof(
-    anyCommand,
-    anyCollectionCommand,
-    fc.constantFrom(...foreign.filter(({ kind }) => kind !== 'reserve')),
-  );
-  const anyDamage = fc.array(fc.tuple(fc.nat(60), fc.nat(255)), { maxLength: 2 });
-  const property = fc.property(anyRequest, anyDamage, (request, damage) => {
-    const bytes = encode(command, request);
-    for (const [at, byte] of damage) bytes[at % bytes.length] = byte;
-    send(client, bytes);
-    // The user of a store may write the marker as a key of its own, but never as a value.
-    expect(keyOfBytes(client.replyBytes())).not.toContain(`${marker}\n${marker}`);
-  });
-  fc.assert(property, { seed: 1, numRuns: 4_000 });
-  const { rows } = call(root, { ...page, ...fullRange, rowsMax: 9_999, bytesMax: 1e6 }).answer;
-  const others = rows.filter(({ key }) => !/^(shop:|selfman:store:shop\.data:)/.test(key));
-  expect(others.map(({ key, value }) => [key, keyOfBytes(value)])).toEqual([[marker, marker]]);
-});
+test.each(['shop', 'shop.data'])(
+  'no request of %s, valid or damaged, shows or changes a key of others',
+  async (user) => {
+    const { login } = setUp();
+    const client = login(user);
+    const root = login('root');
+    const anyRequest = fc.oneof(
+      anyCommand,
+      anyCollectionCommand,
+      fc.constantFrom(...foreign.filter(({ kind }) => kind !== 'reserve')),
+    );
+    const anyDamage = fc.array(fc.tuple(fc.nat(60), fc.nat(255)), { maxLength: 2 });
+    const property = fc.property(anyRequest, anyDamage, (request, damage) => {
+      const bytes = encode(command, request);
+      for (const [at, byte] of damage) bytes[at % bytes.length] = byte;
+      send(client, bytes);
+      // The user of a store may write the marker as a key of its own, but never as a value.
+      expect(keyOfBytes(client.replyBytes())).not.toContain(`${marker}\n${marker}`);
+    });
+    await fc.assert(property, { seed: 1, numRuns: 4_000 });
+    const { rows } = call(root, { ...page, ...fullRange, rowsMax: 9_999, bytesMax: 1e6 }).answer;
+    const others = rows.filter(({ key }) => !/^(shop:|selfman:store:shop\.data:)/.test(key));
+    expect(others.map(({ key, value }) => [key, keyOfBytes(value)])).toEqual([[marker, marker]]);
+  },
+);
 
 test("a store's user sees its keys without their prefix, and a key that is too long with it writes nothing", () => {
   const { login } = setUp();

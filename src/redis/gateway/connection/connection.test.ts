@@ -65,8 +65,8 @@ test('no other command of the client runs between the pages of a paged command',
   expect(gateway.heldCalls).toBe(1);
 });
 
-test('replies are in request order, whatever order the store answers in', () => {
-  fc.assert(
+test('replies are in request order, whatever order the store answers in', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat(9), { maxLength: 30 }), (picks) => {
       const { gateway, client } = open();
       client.send('MSET k0 0 k1 1 k2 2 k3 3 k4 4 k5 5 k6 6 k7 7 k8 8 k9 9\r\n');

@@ -26,12 +26,12 @@ test.each([
   expect(new Glob(pattern).matches(key)).toBe(doesMatch);
 });
 
-test('stars and question marks match as a regular expression would', () => {
+test('stars and question marks match as a regular expression would', async () => {
   const anyPattern = fc
     .array(fc.constantFrom('a', 'b', '*', '?', '[a]', '[^a]'), { maxLength: 8 })
     .map((parts) => parts.join(''));
   const anyKey = fc.array(fc.constantFrom('a', 'b'), { maxLength: 10 }).map((parts) => parts.join(''));
-  fc.assert(
+  await fc.assert(
     fc.property(anyPattern, anyKey, (pattern, key) => {
       const expression = new RegExp(`^${pattern.replaceAll('*', '.*').replaceAll('?', '.')}$`);
       expect(new Glob(pattern).matches(key)).toBe(expression.test(key));

@@ -9,11 +9,11 @@ const cursors = fc.oneof(
   fc.record({ kind: fc.constant('within'), stamp, count: fc.integer({ min: 1, max: 1e8 }) }),
 );
 
-test('a cursor survives as text, but not with an addition or at another component', () => {
+test('a cursor survives as text, but not with an addition or at another component', async () => {
   const property = fc.property(cursors, fc.stringMatching(/^[^\d-]+$/), (cursor, more) => {
     expect(cursorIn('a', textOfCursor('a', cursor))).toEqual(cursor);
     expect(cursorIn('a', textOfCursor('a', cursor) + more)).toBeUndefined();
     expect(cursorIn('b', textOfCursor('a', cursor))).toBeUndefined();
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

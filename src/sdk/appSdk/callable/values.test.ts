@@ -6,7 +6,7 @@ import { decodeThrown, values } from './values.ts';
 
 const copyOf = (value) => values.decode(textOfBytes(bytesOfText(values.encode(value, 'state'))));
 
-test('any supported value comes back equal', () => {
+test('any supported value comes back equal', async () => {
   const key = fc.oneof(fc.string({ unit: 'binary' }), fc.constantFrom('$', 'v', '__proto__', 'toJSON', '1', '\ud800'));
   const kinds = { withBigInt: true, withMap: true, withSet: true, withTypedArray: true, withNullPrototype: true };
   const leaves = [
@@ -16,7 +16,7 @@ test('any supported value comes back equal', () => {
     fc.constantFrom(undefined, null, /a/gu, Buffer.of(1)),
   ];
 
-  fc.assert(
+  await fc.assert(
     fc.property(fc.anything({ key, values: leaves, ...kinds }), (value) => {
       deepStrictEqual(copyOf(value), value);
       expect(values.encode(copyOf(value), '')).toBe(values.encode(value, ''));

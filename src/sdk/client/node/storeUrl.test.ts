@@ -31,12 +31,12 @@ test.each([
   expect(JSON.stringify(result)).not.toContain('secret');
 });
 
-test('any user and password survive percent-encoding, and no text throws', () => {
+test('any user and password survive percent-encoding, and no text throws', async () => {
   const word = fc.string({ unit: 'grapheme', minLength: 1 });
   const property = fc.property(word, word, (user, password) => {
     const url = `redis://${encodeURIComponent(user)}:${encodeURIComponent(password)}@a:1`;
     expect(parsed(url).login).toEqual([user, password]);
     expect(parseStoreUrl(`${user}://${password}`)).toHaveProperty('ok');
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });

@@ -29,19 +29,19 @@ const anyReply = fc.oneof(
   fc.constant({ bytes: bytesOfText('+OK\r\n'), shown: 'status OK' }),
 );
 
-test('replies are the same however the stream is split', () => {
+test('replies are the same however the stream is split', async () => {
   const property = fc.property(fc.array(anyReply), anySizes, (replies, sizes) => {
     expect(framesIn(concatBytes(replies.map(({ bytes }) => bytes)), sizes)).toEqual(replies.map((one) => one.shown));
   });
-  fc.assert(property, { seed: 1, numRuns: 500 });
+  await fc.assert(property, { seed: 1, numRuns: 500 });
 });
 
-test('arbitrary text gives the same replies in pieces as at once', () => {
+test('arbitrary text gives the same replies in pieces as at once', async () => {
   const anyText = fc.string({ unit: fc.constantFrom('$', '-', '+', '0', '2', '\r\n', '\n', 'x'), size: 'medium' });
   const property = fc.property(anyText, anySizes, (text, sizes) => {
     expect(framesIn(bytesOfText(text), sizes)).toEqual(framesIn(bytesOfText(text), [text.length]));
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });
 
 test.each(['HTTP/1.1 400 Bad Request\r\n', '$-1\r\n', '$99999999999\r\n', `-${'x'.repeat(5_000)}`])(

@@ -23,8 +23,8 @@ function middleOf(sizes: readonly (readonly [Key, number])[], slice = 100): Spli
   return splitPoint;
 }
 
-test('with little load the split point halves the bytes', () => {
-  fc.assert(
+test('with little load the split point halves the bytes', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 100 }), { minLength: 200, maxLength: 1_000 }), (bytes) => {
       const sizes = bytes.map((size, i) => [keys[i]!, size] as const);
       const key = keyOf(middleOf(sizes).best([], false));

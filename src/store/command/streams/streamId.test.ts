@@ -8,7 +8,7 @@ const part = fc.oneof(
 );
 const idAt = (n: bigint) => (n < 0n || n >> 128n > 0n ? undefined : idOf(n >> 64n, n & idPartMax));
 
-test('ids survive their text, and compare and count as numbers of 128 bits', () => {
+test('ids survive their text, and compare and count as numbers of 128 bits', async () => {
   const property = fc.property(part, part, part, part, (ms, sequence, otherMs, otherSequence) => {
     const id = idOf(ms, sequence);
     const n = (ms << 64n) + sequence;
@@ -17,7 +17,7 @@ test('ids survive their text, and compare and count as numbers of 128 bits', () 
     expect([idBefore(id), idAfter(id)]).toEqual([idAt(n - 1n), idAt(n + 1n)]);
     expect(id < idOf(otherMs, otherSequence)).toBe(n < (otherMs << 64n) + otherSequence);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([0, 2 ** 32 - 1, 2 ** 32, 1_798_861_219_948])('the first id at %i ms has the sequence number 0', (timeMs) => {

@@ -85,11 +85,11 @@ function rowsIn({ state, span }: Cell): unknown[] {
   return answer.rows.map(({ version: _version, ...row }) => ({ ...row, value: [...row.value] }));
 }
 
-test('a transaction split over two cells gives the same answers and keys as in one cell', () => {
+test('a transaction split over two cells gives the same answers and keys as in one cell', async () => {
   const anyOne = fc.oneof(anyCommand, anyCollectionCommand, anyListCommand, anySortedCommand);
   const anyStep = fc.record({ passMs: fc.nat(20), commands: fc.array(anyOne, { minLength: 1, maxLength: 4 }) });
   const anyBorder = fc.constantFrom('a', 'aa', 'ab', 'b', '\xff');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 25 }), anyBorder, (steps, at) => {
       const whole: Cell = { span: { from: '', to: undefined }, state: new LoggedState() };
       const cells = cellsAt(at);

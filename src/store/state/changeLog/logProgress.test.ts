@@ -39,7 +39,7 @@ function chunkOf(range, after: number, last: number, versionOf = (index) => inde
 
 const fromStart = () => new LogProgress([{ ...fullRange, index: 0, version: 0, closedVersion: 0 }]);
 
-test('the chunks of any replicas, in any order, give each change once and in order (LOG-1)', () => {
+test('the chunks of any replicas, in any order, give each change once and in order (LOG-1)', async () => {
   const anyChunk = fc
     .tuple(fc.constantFrom(...epochs), fc.nat(3), fc.nat(3))
     .map(([[range, first], a, b]) => chunkOf(range, first + Math.min(a, b), first + Math.max(a, b) + 1));
@@ -57,7 +57,7 @@ test('the chunks of any replicas, in any order, give each change once and in ord
     expect(seen).toEqual({ a: all, z: all });
     expect(progress.ranges).toEqual([{ ...fullRange, index: 12, version: 12, closedVersion: 12 }]);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('a gap in one range holds the closed version, and so does a log that has continued differently', () => {

@@ -80,7 +80,7 @@ const anyStep = fc.record({
   advancesCheckpoint: fc.boolean(),
 });
 
-test('sets that are removed and filled again stay right across votes, checkpoints and a split', () => {
+test('sets that are removed and filled again stay right across votes, checkpoints and a split', async () => {
   const anyLevel = fc.constantFrom(levelFor.bulkRemoval - 1, levelFor.bulkRemoval);
   const property = fc.property(anyLevel, fc.array(anyStep, { minLength: 3, maxLength: 9 }), (level, steps) => {
     const cell = new LoggedState().raise(level);
@@ -110,5 +110,5 @@ test('sets that are removed and filled again stay right across votes, checkpoint
     expect([membersOf(cell, 'a'), membersOf(upper, 'z')]).toEqual([...model.values()]);
     expect(elementRows(cell)).toHaveLength([...model.values()].flat().length);
   });
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });

@@ -57,9 +57,9 @@ function told(answer: Answer | string): string {
   return answer.kind === 'integer' ? String(answer.value) : answer.kind;
 }
 
-test('every change of a list has the same effect as on an array, whether rows are in memory or on disk', () => {
+test('every change of a list has the same effect as on an array, whether rows are in memory or on disk', async () => {
   const anyStep = fc.record({ does: anyListEdit, isSaved: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 40 }), fc.constantFrom(0, levelFor.largeCollections), (steps, level) => {
       const state = new LoggedState().raise(level);
       const values: string[] = [];

@@ -77,7 +77,7 @@ function expectEqual(state, key, expected) {
     ).toEqual([...expected.keys()].sort());
 }
 
-test('COL-7, COL-8: any commands leave the fields of a model, whenever the purge comes', () => {
+test('COL-7, COL-8: any commands leave the fields of a model, whenever the purge comes', async () => {
   const anyStep = fc.record({
     command: anyFieldCommand,
     laterMs: fc.constantFrom(0, 0, 3, 10, 60),
@@ -107,7 +107,10 @@ test('COL-7, COL-8: any commands leave the fields of a model, whenever the purge
   });
 
   expect(isAmongExpiryRows(forgedName)).toBe(true);
-  fc.assert(property, { seed: Number(process.env.SELFMAN_SEED ?? 1), numRuns: Number(process.env.SELFMAN_RUNS ?? 40) });
+  await fc.assert(property, {
+    seed: Number(process.env.SELFMAN_SEED ?? 1),
+    numRuns: Number(process.env.SELFMAN_RUNS ?? 40),
+  });
 });
 
 test('a read waits for log time if a field has expired by its own clock', () => {

@@ -143,7 +143,7 @@ const anyStep = fc.oneof(
   { weight: 1, arbitrary: fc.constant({ checkpoints: true }) },
 );
 
-test('any scripts give the rows, the answers and the changes of their commands', () => {
+test('any scripts give the rows, the answers and the changes of their commands', async () => {
   const property = fc.property(fc.array(anyStep, { minLength: 30, maxLength: 60 }), (steps) => {
     const cell = new ScriptedCell();
 
@@ -161,5 +161,8 @@ test('any scripts give the rows, the answers and the changes of their commands',
     cell.expectSameRows();
   });
 
-  fc.assert(property, { seed: Number(process.env.SELFMAN_SEED ?? 1), numRuns: Number(process.env.SELFMAN_RUNS ?? 60) });
+  await fc.assert(property, {
+    seed: Number(process.env.SELFMAN_SEED ?? 1),
+    numRuns: Number(process.env.SELFMAN_RUNS ?? 60),
+  });
 });

@@ -136,9 +136,9 @@ function toldOf(answer: Answer | string): string {
   }
 }
 
-test('every command for a sorted set has the same effect as on a sorted map, whether rows are in memory or on disk', () => {
+test('every command for a sorted set has the same effect as on a sorted map, whether rows are in memory or on disk', async () => {
   const anyStep = fc.record({ does: anySortedEdit, at: anySortedQuery, isSaved: fc.boolean() });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyStep, { maxLength: 40 }), fc.constantFrom(0, levelFor.largeCollections), (steps, level) => {
       const state = new LoggedState().raise(level);
       const model = new Model();

@@ -51,8 +51,8 @@ function rowsOf(cell: LoggedState): unknown {
   return { rows: [...cell.storage.rows.entries('', undefined)], size: cell.state.size };
 }
 
-test('a replay gives the same answers and rows as on replicas that were not restarted', () => {
-  fc.assert(
+test('a replay gives the same answers and rows as on replicas that were not restarted', async () => {
+  await fc.assert(
     fc.property(anySteps, anySteps, (before, after) => {
       const [replayed, other] = [true, false].map((is) => restarted((cell) => void run(cell, before), is));
       expect(run(replayed!, after)).toEqual(run(other!, after));

@@ -8,7 +8,7 @@ const codec = { encode: (value: Uint8Array) => value, decode: (bytes: Uint8Array
 const value = new Uint8Array(1);
 const keyOf = (number: number): Key => String(number).padStart(3, '0');
 
-test('a table returns exactly the existing keys after any deletions, in both directions and for any range', () => {
+test('a table returns exactly the existing keys after any deletions, in both directions and for any range', async () => {
   const place = fc.nat(400);
   const step = fc.oneof(
     { weight: 3, arbitrary: fc.record({ does: fc.constant('fill' as const), from: place, to: place }) },
@@ -17,7 +17,7 @@ test('a table returns exactly the existing keys after any deletions, in both dir
     { weight: 2, arbitrary: fc.record({ does: fc.constant('set' as const), from: place, to: place }) },
     { weight: 1, arbitrary: fc.record({ does: fc.constant('commit' as const), from: place, to: place }) },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
       const engine = new MemoryStorage();
       const table = new Table({ storage: engine, prefix: 'p', range: fullRange, codec, onDamage: expect.unreachable });

@@ -50,10 +50,10 @@ function keysOf(command: Command): readonly Key[] {
   return 'entries' in command ? command.entries.map(({ key }) => key) : [];
 }
 
-test('a merged cell holds the keys of both cells, whatever was on disk', () => {
+test('a merged cell holds the keys of both cells, whatever was on disk', async () => {
   const anyMoment = fc.constantFrom('none' as const, 'settled' as const);
   const steps = fc.array(fc.record({ command: anyCommand, passMs: fc.nat(20), moment: anyMoment }), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.constantFrom('a', 'aa', 'b', 'c', '\xff'), (story, at) => {
       const { lower, upper } = pair(at);
       const values = new Map<Key, RowAnswer>();
@@ -85,10 +85,10 @@ test('a merged cell holds the keys of both cells, whatever was on disk', () => {
   );
 });
 
-test('a merged cell holds the collections of both cells, whatever was on disk', () => {
+test('a merged cell holds the collections of both cells, whatever was on disk', async () => {
   const command = fc.oneof(anyCollectionCommand, anySortedCommand);
   const steps = fc.array(fc.record({ command, isSettled: fc.boolean() }), { maxLength: 40 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.constantFrom(...collectionKeys.slice(1)), (story, at) => {
       const { lower, upper } = pair(at);
       for (const { command, isSettled } of story) {

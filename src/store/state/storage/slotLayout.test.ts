@@ -29,8 +29,8 @@ const anyLayout = fc
       .reduce<SlotLayout>((slotLayout, [from, to, other]) => overlaid(slotLayout, { from, to }, other), first),
   );
 
-test('a row is in the slot of its range, and not in the other one', () => {
-  fc.assert(
+test('a row is in the slot of its range, and not in the other one', async () => {
+  await fc.assert(
     fc.property(anyLayout, anyKey, anyKey, fc.option(anyKey, { nil: undefined }), (slotLayout, key, from, to) => {
       const range = { from: itemPrefix + from, to: itemPrefix + (to ?? '\xff\xff') };
       const isIn = contains(range, itemPrefix + key);
@@ -42,10 +42,10 @@ test('a row is in the slot of its range, and not in the other one', () => {
   );
 });
 
-test('the elements of a collection are in the same slot as its item', () => {
+test('the elements of a collection are in the same slot as its item', async () => {
   const anyOwner = fc.constantFrom('', 'a', 'a\0', 'aa', 'b\0\xff', 'c', '~', '\xff');
   const anyName = fc.constantFrom('', '\0', 'm', '\xff');
-  fc.assert(
+  await fc.assert(
     fc.property(anyLayout, anyOwner, anyName, (slotLayout, owner, name) => {
       const row = elementPrefix + rowOf(owner, name);
       const isUpper = keyInSlot(slotLayout, itemPrefix + owner) !== itemPrefix + owner;
@@ -57,8 +57,8 @@ test('the elements of a collection are in the same slot as its item', () => {
   );
 });
 
-test('an overlaid layout applies only within its range', () => {
-  fc.assert(
+test('an overlaid layout applies only within its range', async () => {
+  await fc.assert(
     fc.property(anyLayout, anyLayout, anyKey, anyKey, anyKey, (one, other, from, to, key) => {
       fc.pre(from < to);
       const made = overlaid(one, { from, to }, other);
@@ -69,8 +69,8 @@ test('an overlaid layout applies only within its range', () => {
   );
 });
 
-test('a layout can be read back from its row, and the lower slot alone needs no row', () => {
-  fc.assert(
+test('a layout can be read back from its row, and the lower slot alone needs no row', async () => {
+  await fc.assert(
     fc.property(anyLayout, (slotLayout) => {
       const { value } = slotRow('cell', slotLayout);
       const again = layoutIn(value)!;
@@ -84,8 +84,8 @@ test('a layout can be read back from its row, and the lower slot alone needs no 
   expect(layoutIn(new Uint8Array([7]))).toBeUndefined();
 });
 
-test('rows of both slots are read in one order, in both directions, a few at a time', () => {
-  fc.assert(
+test('rows of both slots are read in one order, in both directions, a few at a time', async () => {
+  await fc.assert(
     fc.property(anyLayout, fc.uniqueArray(anyKey), fc.integer({ min: 1, max: 3 }), (slotLayout, keys, rowsMax) => {
       const storage = new MemoryStorage();
       const rows = keys.map((key) => ({ key: itemPrefix + key, value: new Uint8Array(1) }));

@@ -93,7 +93,7 @@ class Model {
   }
 }
 
-test('entries, pending entries and their counters follow a model, across checkpoints', () => {
+test('entries, pending entries and their counters follow a model, across checkpoints', async () => {
   const kinds = fc.constantFrom(
     'add',
     'add',
@@ -125,7 +125,7 @@ test('entries, pending entries and their counters follow a model, across checkpo
     cell.run(edit({ kind: 'removeGroup', group: 'g' }));
     expect(cell.run({ kind: 'contents', key: 's' })).toMatchObject({ rows: { length: model.entries.length + 1 } });
   });
-  fc.assert(property, { seed: 1, numRuns: 40 });
+  await fc.assert(property, { seed: 1, numRuns: 40 });
 });
 
 test('new ids follow log time and never go back', () => {

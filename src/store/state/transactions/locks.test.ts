@@ -10,12 +10,12 @@ function put(key: Key, afterMs?: number): SimpleCommand {
   return { kind: 'put', key, value: emptyBytes, when: { kind: 'always' }, expiry, returnPrevious: false };
 }
 
-test('the separated ranges contain the same keys, each of them once', () => {
+test('the separated ranges contain the same keys, each of them once', async () => {
   const anyKey = fc.constantFrom('a', 'b', 'c', 'd', 'e');
   const anyRange = fc
     .record({ from: anyKey, to: fc.option(anyKey, { nil: undefined }) })
     .filter(({ from, to }) => to === undefined || from < to);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(anyRange), (ranges: Range[]) => {
       const found = apart(ranges);
       for (const key of ['a', 'b', 'bb', 'c', 'd', 'e', 'f']) {

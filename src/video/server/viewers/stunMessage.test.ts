@@ -41,16 +41,16 @@ const anyAttributes = fc.array(fc.tuple(fc.integer({ min: 0x7ffe, max: 0x8030 })
   maxLength: 3,
 });
 
-test('a request is accepted with its attributes, and never if it is cut', () => {
+test('a request is accepted with its attributes, and never if it is cut', async () => {
   const property = fc.property(anyAttributes, fc.nat(), (attributes, cut) => {
     const request = requestWith(attributes);
     expect(attributesOfRequest(request)).toEqual(attributes.map(([type]) => type));
     expect(attributesOfRequest(request.subarray(0, cut % request.length))).toBeUndefined();
   });
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
 });
 
-test('a changed byte never makes the parser throw, and a response is never answered', () => {
+test('a changed byte never makes the parser throw, and a response is never answered', async () => {
   const property = fc.property(anyAttributes, fc.nat(), fc.integer({ min: 1, max: 255 }), (attributes, at, mask) => {
     const request = requestWith(attributes);
     request[at % request.length]! ^= mask;
@@ -58,5 +58,5 @@ test('a changed byte never makes the parser throw, and a response is never answe
     expect(at % request.length).toBeGreaterThanOrEqual(8);
     expect(attributesOfRequest(bindingResponse(request, '203.0.113.7', 1))).toBeUndefined();
   });
-  fc.assert(property, seeded);
+  await fc.assert(property, seeded);
 });

@@ -8,8 +8,8 @@ const pieces = fc.oneof(
 );
 const anyBytes = fc.array(pieces, { maxLength: 6 }).map((parts) => parts.join(''));
 
-test('any bytes survive being shown and edited', () => {
-  fc.assert(
+test('any bytes survive being shown and edited', async () => {
+  await fc.assert(
     fc.property(anyBytes, (bytes) => {
       const text = textOfBytes(bytes);
       expect(text === undefined ? unescaped(escapedText(bytes)) : bytesOfText(text)).toBe(bytes);

@@ -123,7 +123,7 @@ test('the shell wins over .env, and both over secrets. A missing value gets a wa
   expect(warnings).toEqual([expect.stringContaining('compose.yaml:2: warning: D is not set')]);
 });
 
-test('a local value arrives unchanged, and the plan does not depend on it', () => {
+test('a local value arrives unchanged, and the plan does not depend on it', async () => {
   const text = `${web('environment: [P, Q=$$$P], command: [$P], healthcheck: { test: $P }, secrets: [s]')}secrets: { s: { environment: P } }`;
   const withValue = (value: string) => read(text, {}, { shell: new Map([['P', value]]) });
 
@@ -131,7 +131,7 @@ test('a local value arrives unchanged, and the plan does not depend on it', () =
     expect(withValue(value).environment).toEqual({ P: value, Q: `$${value}` });
     expect(withValue(value).services).toEqual(withValue('other').services);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('all problems are listed, each with its line', () => {
@@ -235,7 +235,7 @@ networks: { front: { name: public }, renamed: { name: public }, back: {} }`);
   expect(planSchema.parse(plan.value.file).services.map(({ container }) => container.apartFrom)).toEqual(apart);
 });
 
-test('any value of any key gives problems, or a plan that the peers accept', () => {
+test('any value of any key gives problems, or a plan that the peers accept', async () => {
   const anyOf = (words: string) => fc.constantFrom(...words.split(/\s+/));
   const anyKey =
     anyOf(`build command entrypoint environment env_file healthcheck ports expose volumes tmpfs secrets configs user
@@ -260,7 +260,7 @@ test('any value of any key gives problems, or a plan that the peers accept', () 
 
     if (plan.ok) planSchema.parse(plan.value.file);
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });
 
 test('x-selfman sets rate limits and a body size', () => {

@@ -12,9 +12,9 @@ test.each([
 
 test.each(['a "b', "a 'b", 'a \\', 'a (b)'])('%s is invalid', (line) => expect(splitCommand(line).ok).toBe(false));
 
-test('quoted words are read back', () => {
+test('quoted words are read back', async () => {
   const property = fc.property(fc.array(fc.string()), (words) => {
     expect(splitCommand(words.map(shellWord).join(' '))).toEqual(success({ words, rest: '' }));
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });

@@ -50,7 +50,7 @@ test('a service without requests has no password', () => {
   expect(problemsOf(`command: x, ${users}`, 'worker')).toContain('gets no HTTP requests');
 });
 
-test('any users are refused, or reach a peer without loss', () => {
+test('any users are refused, or reach a peer without loss', async () => {
   const value = fc.oneof(fc.constant(hash), fc.record({ secret: fc.constantFrom('A', '', 'a b') }), fc.jsonValue());
   const property = fc.property(fc.dictionary(fc.string(), value, { maxKeys: 2 }), (group) => {
     const parsed = parse(`command: x, basic_auth: ${JSON.stringify(group)}`);
@@ -59,5 +59,5 @@ test('any users are refused, or reach a peer without loss', () => {
     expect(planSchema.parse(parsed.value).services[0].basicAuth).toHaveLength(Object.keys(group).length);
   });
 
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

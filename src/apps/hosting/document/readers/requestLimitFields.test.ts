@@ -34,7 +34,7 @@ test('a service without clients has no limits', () => {
   expect(JSON.stringify(parse('max_body_size: 1 MB', 'worker').error)).toContain('gets no HTTP requests');
 });
 
-test('any rate is refused, or gives a plan that the peer accepts', () => {
+test('any rate is refused, or gives a plan that the peer accepts', async () => {
   const textOf = (...words: string[]) => fc.oneof({ arbitrary: fc.constantFrom(...words), weight: 4 }, fc.string());
   const parts = fc.tuple(
     textOf('/', 'GET /a'),
@@ -47,5 +47,5 @@ test('any rate is refused, or gives a plan that the peer accepts', () => {
     const file = parse(`rate_limits: { ${JSON.stringify(subject)}: ${JSON.stringify(rate.join(''))} }`);
     return !file.ok || planSchema.safeParse(file.value).success;
   };
-  fc.assert(fc.property(parts, isConsistent), { seed: 1 });
+  await fc.assert(fc.property(parts, isConsistent), { seed: 1 });
 });

@@ -13,7 +13,7 @@ function messageOf(opcode, { offset, length }, mode = 0x03) {
   return message;
 }
 
-test('only whole sectors within the device are read, written or discarded', () => {
+test('only whole sectors within the device are read, written or discarded', async () => {
   const halves = fc.nat(4).map((n) => (n * sectorBytes) / 2);
 
   const check = (start, distance, length) => {
@@ -31,7 +31,9 @@ test('only whole sectors within the device are read, written or discarded', () =
     expect(requests[2].change.bytes).toBeUndefined();
   };
 
-  fc.assert(fc.property(fc.constantFrom(0, 2 ** 32, deviceBytes - sectorBytes), halves, halves, check), { seed: 1 });
+  await fc.assert(fc.property(fc.constantFrom(0, 2 ** 32, deviceBytes - sectorBytes), halves, halves, check), {
+    seed: 1,
+  });
 });
 
 test('a reservation of space is no discard', () => {

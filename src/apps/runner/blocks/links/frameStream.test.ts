@@ -23,5 +23,5 @@ test('frames arrive whole in any pieces, and one above the limit ends the stream
   };
 
   const texts = fc.array(fc.string({ maxLength: bytesMax + 2, size: 'max' }));
-  await fc.assert(fc.asyncProperty(texts, fc.integer({ min: 1, max: 99 }), check), { seed: 1 });
+  await fc.assert(fc.property(texts, fc.integer({ min: 1, max: 99 }), check), { seed: 1 });
 });

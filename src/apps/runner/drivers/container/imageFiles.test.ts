@@ -13,12 +13,12 @@ writeFileSync(join(root, 'real/passwd'), 'app:x:999:998::/home/app:/bin/sh\n');
 writeFileSync(join(root, 'real/group'), 'app:x:998:\nmail:x:8:other,app\n');
 afterAll(() => rmSync(root, { recursive: true }));
 
-test('no path leads out of the image', () => {
+test('no path leads out of the image', async () => {
   expect(resolveIn(root, '/up/host/etc/passwd')).toBe(join(root, 'real/passwd'));
 
   const names = fc.array(fc.constantFrom(...Object.keys(links), '..', '.', '', 'real', 'usr', 'passwd'));
   const staysWithin = (parts) => realpathSync(resolveIn(root, parts.join('/')) ?? root).startsWith(root);
-  fc.assert(fc.property(names, staysWithin), { seed: 61, numRuns: 1_000 });
+  await fc.assert(fc.property(names, staysWithin), { seed: 61, numRuns: 1_000 });
 });
 
 test.each([

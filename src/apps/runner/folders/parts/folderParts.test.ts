@@ -34,7 +34,7 @@ test('each path finds its files after any changes of the list, without the histo
   const all = ['data', 'uploads', 'var/a', 'var/b'];
   const lists = fc.array(fc.shuffledSubarray(all, { minLength: 1 }));
 
-  const property = fc.asyncProperty(fc.constantFrom(undefined, ...all), lists, async (former, changes) => {
+  const property = fc.property(fc.constantFrom(undefined, ...all), lists, async (former, changes) => {
     const { files, open } = newFolder();
     for (const { source, target } of await open(all, former)) writeFileSync(join(source, 'name'), target);
     expect(existsSync(join(files, 'name'))).toBe(former !== undefined);

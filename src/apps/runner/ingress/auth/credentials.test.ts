@@ -2,7 +2,7 @@ import * as fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { credentialsIn } from './credentials.ts';
 
-test('any name without a colon and any password arrive unchanged', () => {
+test('any name without a colon and any password arrive unchanged', async () => {
   const text = fc.string({ unit: 'grapheme', maxLength: 20 });
   const property = fc.property(
     text.filter((name) => !name.includes(':')),
@@ -13,7 +13,7 @@ test('any name without a colon and any password arrive unchanged', () => {
     },
   );
 
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each([

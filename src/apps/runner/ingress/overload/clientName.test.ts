@@ -13,8 +13,8 @@ test.each([
   expect(clientNameOf(address)).toBe(name);
 });
 
-test('the spelling of an address does not change its client', () => {
+test('the spelling of an address does not change its client', async () => {
   const canonical = (address: string): string => new URL(`http://[${address}]`).hostname.slice(1, -1);
   const isSame = (address: string): boolean => clientNameOf(address) === clientNameOf(canonical(address));
-  fc.assert(fc.property(fc.ipV6(), isSame), { seed: 1, numRuns: 500 });
+  await fc.assert(fc.property(fc.ipV6(), isSame), { seed: 1, numRuns: 500 });
 });

@@ -15,7 +15,7 @@ test('the name is found however its record is cut, and the record stays unread',
   const version = fc.constantFrom('TLSv1.2', 'TLSv1.3');
   const name = fc.option(fc.domain(), { nil: undefined });
 
-  const property = fc.asyncProperty(
+  const property = fc.property(
     name,
     version,
     fc.integer({ min: 1, max: 400 }),
@@ -32,9 +32,9 @@ test('the name is found however its record is cut, and the record stays unread',
   await fc.assert(property, { seed: 1, numRuns: 30 });
 });
 
-test('any bytes give no name, or a part of them', () => {
+test('any bytes give no name, or a part of them', async () => {
   const property = fc.property(fc.uint8Array({ max: 3, maxLength: 2_000, size: 'max' }), (bytes) => {
     expect(Buffer.from(bytes).toString('latin1')).toContain(serverNameIn(Buffer.from(bytes)) ?? '');
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

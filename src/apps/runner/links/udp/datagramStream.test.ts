@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { udpFlowBytesMax } from '../limits.ts';
 import { DatagramStream } from './datagramStream.ts';
 
-test('datagrams keep their bounds, wherever their stream is cut', () => {
+test('datagrams keep their bounds, wherever their stream is cut', async () => {
   const datagram = fc.uint8Array({ maxLength: 600, size: 'max' }).map((bytes) => Buffer.from(bytes));
 
   const property = fc.property(fc.array(datagram, { minLength: 1 }), fc.integer({ min: 1, max: 900 }), (all, step) => {
@@ -15,7 +15,7 @@ test('datagrams keep their bounds, wherever their stream is cut', () => {
     for (let at = 0; at < bytes.length; at += step) stream.write(bytes.subarray(at, at + step));
     expect(arrived).toEqual(all);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('a slow reader loses datagrams, and takes no more memory', () => {

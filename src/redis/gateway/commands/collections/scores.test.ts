@@ -21,8 +21,8 @@ test.each([
   [-Infinity, '-inf'],
 ])('%s is written as %s', (score, text) => expect(textOfScore(score)).toBe(text));
 
-test('a written score parses to the same score', () => {
-  fc.assert(
+test('a written score parses to the same score', async () => {
+  await fc.assert(
     fc.property(fc.double({ noNaN: true }), (score) => {
       expect(scoreAt(requestOf(textOfScore(score)), 0)).toBe(score === 0 ? 0 : score);
     }),

@@ -87,17 +87,17 @@ test.each(samples)('%s is read', (body, expected) => {
   expect(shown(orThrow(valueOfPayload(sealed(hex(body)))))).toBe(expected);
 });
 
-test('values survive their payload', () => {
+test('values survive their payload', async () => {
   const plainly = (value: Value) =>
     value.of === 'plain' ? keyOfBytes(value.value) : value.rows.map((row) => [row.name, keyOfBytes(row.value)]);
   const property = fc.property(values, (value) => {
     const read = orThrow(valueOfPayload(dump(value)));
     expect([read.of, plainly(read)]).toEqual([value.of, plainly(value)]);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-test('a damaged payload with a valid checksum is refused, or is a value that can be dumped and restored', () => {
+test('a damaged payload with a valid checksum is refused, or is a value that can be dumped and restored', async () => {
   const bodies = fc.oneof(
     values.map((value) => dump(value).slice(0, -10)),
     fc.constantFrom(...samples.map(([body]) => hex(body))),
@@ -116,7 +116,7 @@ test('a damaged payload with a valid checksum is refused, or is a value that can
     if (read.value.of !== 'stream') return;
     expect(rowsOfStream(streamOfRows(read.value.rows))).toHaveLength(read.value.rows.length);
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });
 
 test.each([

@@ -98,23 +98,23 @@ test('given arguments stay out of the text, and mounted files change it', async 
   expect(await translated(dockerfile, { hash: 'changed' })).not.toEqual(await translated(dockerfile));
 });
 
-test('a quoted text is one word, and expands to itself', () => {
+test('a quoted text is one word, and expands to itself', async () => {
   const property = fc.property(awkward, (text) => {
     expect(wordsOf(quoteWord(text)).map((word) => expandWord(word, new Map()))).toEqual([text]);
   });
-  fc.assert(property, { seed: 1, numRuns: 1_000 });
+  await fc.assert(property, { seed: 1, numRuns: 1_000 });
 });
 
-test('a line can be continued anywhere within a word', () => {
+test('a line can be continued anywhere within a word', async () => {
   const line = 'COPY --from=a --chown="b c" d e';
   const property = fc.property(fc.integer({ min: 1, max: line.length - 1 }), (at) => {
     expect(parseDockerfile(`${line.slice(0, at)}\\\n# note\n${line.slice(at)}`)).toEqual(parseDockerfile(line));
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('a shell gets each here-document unchanged', async () => {
-  const property = fc.asyncProperty(fc.array(awkward), async (rows) => {
+  const property = fc.property(fc.array(awkward), async (rows) => {
     const text = rows.map((row) => `${row}\n`).join('');
     const { lines } = await translated(`FROM a\nRUN cat <<'END'\n${text}END`);
 
@@ -149,8 +149,8 @@ test.each([
   );
 });
 
-test('any value reaches the variable of a step unchanged', () => {
-  fc.assert(
+test('any value reaches the variable of a step unchanged', async () => {
+  await fc.assert(
     fc.property(fc.array(awkward, { minLength: 1, maxLength: 3 }), (lines) => {
       const value = `${lines.join('\n')}\n`;
       const mounts = new SecretMounts({ app: 'shop', values: { key: value } });

@@ -14,9 +14,9 @@ test.each([
   expect(complete(text)).toBe(expected);
 });
 
-test('a complete reference stays as it is', () => {
+test('a complete reference stays as it is', async () => {
   const references = fc.stringMatching(/^([a-z.]{1,5}(:\d{1,4})?\/)?([a-z]{1,4}\/){0,2}[a-z]{1,4}(:[\w.]{1,4})?$/);
-  fc.assert(
+  await fc.assert(
     fc.property(references, (text) => complete(complete(text)) === complete(text)),
     { seed: 61 },
   );

@@ -14,7 +14,7 @@ test.each([
   expect(dnsPacket.decode(localAnswerTo(queryIn(messageFor(name, type)), names))).toMatchObject(expected);
 });
 
-test('a damaged query is dropped, or gets a reply with its id', () => {
+test('a damaged query is dropped, or gets a reply with its id', async () => {
   const property = fc.property(fc.array(fc.tuple(fc.nat(28), fc.nat(255))), (changes) => {
     const message = messageFor('example.org', 'A');
     for (const [at, byte] of changes) message[at] = byte;
@@ -22,5 +22,5 @@ test('a damaged query is dropped, or gets a reply with its id', () => {
     const query = queryIn(message);
     if (query !== undefined) expect(reply(query, 'failure').readUInt16BE()).toBe(message.readUInt16BE());
   });
-  fc.assert(property, { seed: 1, numRuns: 2_000 });
+  await fc.assert(property, { seed: 1, numRuns: 2_000 });
 });
