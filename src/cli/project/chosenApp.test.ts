@@ -102,6 +102,12 @@ test('a single writable database file is refused', async () => {
   await expect(read()).rejects.toThrow('Mount its folder');
 });
 
+test('the plan shows the local ports of a process', async () => {
+  write({ 'selfman.yaml': 'services:\n  web: { command: serve, local_ports: [25, 3306] }' });
+
+  expect(planLines((await read()).file).join('\n')).toMatch(/local ports:? +25, 3306/);
+});
+
 test('a setting without effect gives a warning, which is no part of the plan', async () => {
   write({ 'selfman.yaml': 'services:\n  db: { store: postgres, environment: [POSTGRES_PASSWORD=a] }' });
   const { notes, file } = await read();

@@ -78,6 +78,7 @@ function serviceLines(service: StoredService): readonly string[] {
     ['variables', [...Object.keys(service.environment), ...service.secrets].join(', ')],
     ['also named', service.aliases?.join(', ')],
     ['apart from', service.container?.apartFrom?.join(', ')],
+    ['local ports', service.localPorts?.join(', ')],
     ...outlookRows(service),
   ];
 

@@ -121,10 +121,10 @@ class PolicyReader {
     const hasRepository = this.#places.has(fields['backup.repository'].name);
     if (hasRepository && !this.#places.has(fields['backup.keep'].name)) this.#values.set('backup.keep', backupsKept);
 
-    for (const { name, notation } of hasRepository ? [] : [fields['backup.folder'], fields['backup.keep']]) {
-      if (!this.#places.has(name))
-        this.#report(at, () => `${name} is missing. Regular backups need it: ${notation.allowed}.`);
-    }
+    const hasFolder = this.#places.has(fields['backup.folder'].name);
+    const { name, notation } = fields[hasFolder ? 'backup.keep' : 'backup.repository'];
+    if (!hasRepository && !this.#places.has(name))
+      this.#report(at, () => `${name} is missing. Regular backups need it: ${notation.allowed}.`);
 
     if (!this.#places.has(fields['backup.everyMs'].name)) this.#values.set('backup.everyMs', backupEveryMs);
   }
