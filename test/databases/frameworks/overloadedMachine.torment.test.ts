@@ -56,5 +56,5 @@ test('status names the overloaded machine', async () => {
   const conditionIds = async () => JSON.parse(await status('--json')).health.conditions.map(({ id }) => id);
 
   await expect.poll(conditionIds, patience).toContain('overload/a');
-  await expect.poll(status, patience).toContain('The machine of peer a is overloaded');
+  await expect.poll(() => status(), patience).toContain('The machine of peer a is overloaded');
 });

@@ -79,7 +79,7 @@ const log = (id = 'work.1', app = 'shop'): string | undefined =>
 test('a release stays until the last instance of it has ended', async () => {
   fetched(1);
   follow([worker('trap "sleep 1; exit" TERM; echo begun; while :; do sleep 0.1; done')]);
-  await expect.poll(log).toBe('begun\n');
+  await expect.poll(() => log()).toBe('begun\n');
   for (let newer = 2; newer <= releasesKept + 1; newer++) fetched(newer);
   follow([]);
   await expect.poll(() => runner.report.instances[0]?.state).toBe('stopping');
@@ -94,7 +94,7 @@ test('the log of an instance leads to no other file', async () => {
   writeFileSync(join(data, 'deploy-key'), 'secret');
   fetched(1);
   follow([worker(`mkdir $HOME/x; ln -s ${data}/deploy-key $HOME/x/log; echo linked; exec sleep 60`)]);
-  await expect.poll(log).toBe('linked\n');
+  await expect.poll(() => log()).toBe('linked\n');
   expect([log('work.1/home/x'), log('1/home/x', 'shop.work'), log('../..')]).toEqual([undefined, undefined, undefined]);
 });
 
@@ -144,5 +144,5 @@ test('an instance with a store starts only when its password is known', async ()
   storeUrl = 'redis://shop.queue:secret@127.0.0.1:1';
   runner.followAgain();
   // On a root peer the port is that of a relay.
-  await expect.poll(log).toMatch(/^redis:\/\/shop\.queue:secret@127\.0\.0\.1:\d+\n/);
+  await expect.poll(() => log()).toMatch(/^redis:\/\/shop\.queue:secret@127\.0\.0\.1:\d+\n/);
 });
