@@ -42,6 +42,8 @@ export function routes(peer: PeerServices, own: AllowedHosts): Hono {
     if (operation.isForwardable) app.on(method, path, requestForwarding(peer, operation));
 
     app.on(method, path, async (context) => {
+      keepParameters(context);
+
       const input = parseInput(operation, (name) => context.req.query(name));
       if (!input.ok) return reply(input.error, 400);
       const response = await operation.run(peer, input.value, context);
@@ -52,6 +54,13 @@ export function routes(peer: PeerServices, own: AllowedHosts): Hono {
   }
 
   return app.onError(failureReply).notFound(notFound);
+}
+
+/** Hono forgets the parameters of the path when the handler returns, but a streamed response reads them later. */
+function keepParameters({ req }: Context): void {
+  const parameters: Record<string, string> = req.param();
+
+  req.param = ((name?: string) => (name === undefined ? parameters : parameters[name])) as typeof req.param;
 }
 
 /** Returns the operation that will handle a request. */
