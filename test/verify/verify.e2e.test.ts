@@ -105,7 +105,7 @@ test('a test that hangs fails at its limit', async () => {
   const script = `import { runTest } from './test/verify/testRun.ts';
     console.log(await runTest('${file}', 3, { interrupt: new AbortController().signal }));`;
 
-  const words = [...command.slice(0, 2), '--input-type=module', '--eval', script];
+  const words = ['--input-type=module', '--eval', script];
   expect((await outcomeOf(process.execPath, words, { cwd: folder })).out).toMatch(/'failed'.*limit of 3 s/);
 });
 
