@@ -7,10 +7,9 @@ import { Exit } from '../core/exit.ts';
 import { timeText } from '../core/format.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
 import { delayShownMs, deployMsMax, deployPollMs, overdueMsMax, peersFollowMs, returnMsMax } from '../core/limits.ts';
-import { accessLines } from './accessLines.ts';
 import { addressesOf, noIngressText } from './appAddress.ts';
 import { RunOutput } from './runOutput.ts';
-import { choiceLines, liveWarnings, returnText, untilServing } from './servingState.ts';
+import { accessLines, choiceLines, liveWarnings, returnText, untilServing } from './servingState.ts';
 
 type Rollout = NonNullable<AppReport['rollout']>;
 

@@ -1,4 +1,4 @@
-import { intersection, type Key, prefixRange, type Range } from '../../foundation/base/index.ts';
+import { contains, intersection, type Key, prefixRange, type Range } from '../../foundation/base/index.ts';
 
 // Redis databases as ranges of keys (docs/internals/redis-databases.md). Database 0 is every key outside the others.
 
@@ -52,4 +52,25 @@ export function isDatabaseBorder(key: Key): boolean {
 export function partOfRange(range: Range, span: Range): Range | undefined {
   const part = intersection(range, span);
   return part !== undefined && databaseOfRange(part) === databaseOfRange(range) ? part : undefined;
+}
+
+// DB-3: the stores of applications lie among the keys of users, but a command on all keys leaves them alone.
+
+/** The keys of the stores of all applications in database 0. */
+export const appStoresRange: Range = prefixRange('selfman:store:');
+
+export function appStoresIn(database: number): Range {
+  return prefixRange(prefixOfDatabase(database) + appStoresRange.from);
+}
+
+/** Returns the parts of a range on both sides of the stores. A range among the stores names them, and stays whole. */
+export function withoutAppStores(range: Range): readonly Range[] {
+  const stores = appStoresIn(databaseOfRange(range));
+  if (contains(stores, range.from) && range.to !== undefined && range.to <= stores.to!) return [range];
+
+  const sides: readonly Range[] = [
+    { from: '', to: stores.from },
+    { from: stores.to!, to: undefined },
+  ];
+  return sides.flatMap((side) => intersection(range, side) ?? []);
 }

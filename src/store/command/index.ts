@@ -16,7 +16,6 @@ export {
   type SimpleAnswer,
   type Vote,
 } from './answer.ts';
-export { appStoresIn, appStoresRange, withoutAppStores } from './appStores.ts';
 export { type ChangePosition, historyPlace, isBefore } from './changePosition.ts';
 export {
   appKeyPrefix,
@@ -61,6 +60,8 @@ export {
 } from './commandTraits.ts';
 export {
   aboveDatabases,
+  appStoresIn,
+  appStoresRange,
   databaseCount,
   databaseOfKey,
   databaseOfRange,
@@ -70,6 +71,7 @@ export {
   prefixOfDatabase,
   rangeOfDatabase,
   reachesDatabases,
+  withoutAppStores,
 } from './databases.ts';
 export { addDecimals, digitsMax, isDecimal } from './decimal.ts';
 export {
