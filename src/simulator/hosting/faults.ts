@@ -1,9 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { Random } from '../../foundation/base/index.ts';
 import type { HostingWorld } from './hostingWorld.ts';
 import {
+  baseUploadMsMax,
   failureShare,
   faultMsMax,
   faultPauseMsMax,
+  fullDiskBytes,
   repositoryFailureShare,
   slowKeyShare,
   slowShare,
@@ -11,7 +14,7 @@ import {
 import type { Machine } from './machine.ts';
 
 /** Each resolves when the machine is well again. */
-const faults: Readonly<Record<string, (machine: Machine, ms: number) => Promise<void>>> = {
+const faults: Readonly<Record<string, (machine: Machine, ms: number, random: Random) => Promise<void>>> = {
   async crash(machine, ms) {
     machine.crash();
     await pause(ms);
@@ -29,6 +32,11 @@ const faults: Readonly<Record<string, (machine: Machine, ms: number) => Promise<
     machine.isShortOfMemory = true;
     await pause(ms);
     machine.isShortOfMemory = false;
+  },
+  async 'full disk'({ space }, ms, random) {
+    space.fill(random.pick(fullDiskBytes));
+    await pause(ms);
+    space.free();
   },
   async 'hand-over'(machine, ms) {
     await machine.request(async (peer) => peer.setDrained(true));
@@ -50,7 +58,7 @@ export async function injectFaults(world: HostingWorld, endMs: number): Promise<
 
     for (const machine of victims) {
       world.log.note(machine.name, 'fault', `${name} for ${ms} ms`);
-      begun.push(inject(machine, ms));
+      begun.push(inject(machine, ms, random));
     }
 
     await pause(random.below(faultPauseMsMax));
@@ -65,5 +73,6 @@ function setTroubled(world: HostingWorld, isOn: boolean): void {
   world.records.slowShare = isOn ? slowShare : 0;
   world.keys.slowShare = isOn ? slowKeyShare : 0;
   world.failureShare = isOn ? failureShare : 0;
+  world.backups.uploadMs = isOn ? world.random.below(baseUploadMsMax) : 0;
   world.repository.failureShare = isOn ? repositoryFailureShare : 0;
 }

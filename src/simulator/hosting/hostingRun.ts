@@ -9,7 +9,18 @@ import { appName, databaseName, faultyCommand, shopPlan, volumePlan, wikiDataNam
 import { Checks } from './checks/checks.ts';
 import { injectFaults } from './faults.ts';
 import { HostingWorld } from './hostingWorld.ts';
-import { chaosMs, clockSkewMs, quietMsMax, revertMsMax, sleepAfterMs, slowMsMax, volumeSeedStride } from './limits.ts';
+import {
+  chaosMs,
+  clockSkewMs,
+  failingPushes,
+  failingSeedStride,
+  plainSeedStride,
+  quietMsMax,
+  revertMsMax,
+  sleepAfterMs,
+  slowMsMax,
+  volumeSeedStride,
+} from './limits.ts';
 import { Commands, type Outcome } from './operators/commands.ts';
 import { type CommandName, commandNames, commandPairs, Operators } from './operators/operators.ts';
 import { keepOrdering, sendRequest } from './operators/visitors.ts';
@@ -39,6 +50,8 @@ const pairStride = 101;
 
 /** These need `wiki` or a copy of a volume, which a world with a volume lacks. */
 const withoutVolume: readonly CommandName[] = ['convert', 'restore-folder', 'preview'];
+/** These need a repository. */
+const withBackups: readonly CommandName[] = ['convert', 'restore-folder', 'back-up'];
 /** A seed with a volume always has these, and more deployments than others. */
 const withVolume: readonly CommandName[] = ['deploy', 'deploy', 'deploy', 'point', 'restore-app', 'session', 'run-job'];
 
@@ -61,6 +74,7 @@ export async function runHostingSeed(seed: number, options: SeedOptions = {}): P
   const first = pair.map((name) => (hasVolume && withoutVolume.includes(name) ? 'deploy' : name));
   const allowed = commands ?? [...first, ...furtherCommands(random, hasVolume)];
   if (hasVolume) addVolume(world);
+  world.hasBackups = seed % plainSeedStride !== 0 || allowed.some((name) => withBackups.includes(name));
 
   const maySleep = !hasVolume && allowed.includes('visit') && seed % 2 === 1;
   const operators = new Operators(world, checks, maySleep);
@@ -76,6 +90,7 @@ export async function runHostingSeed(seed: number, options: SeedOptions = {}): P
     await Promise.all([operators.work(first, allowed, endMs), injectFaults(world, endMs)]);
 
     await startShop(world, checks);
+    if (hasVolume && seed % (volumeSeedStride * failingSeedStride) === 0) await pushFailures(world, checks);
     if (hasVolume) await fixShop(world, checks);
     await endUpgrade(world);
     if (maySleep) setInterval(() => void sendRequest(world, { client: 'monitor', url: '/' }), sleepAfterMs / 2);
@@ -115,9 +130,10 @@ export async function setBackupPolicy(world: HostingWorld): Promise<void> {
 /** Resolves when the application serves, and its store and database have a backup. */
 export async function deployShop(world: HostingWorld, plan = shopPlan({ schema: 1, isFaulty: false })): Promise<void> {
   const commands = new Commands(world, quietMsMax);
-  await setBackupPolicy(world);
+  if (world.hasBackups) await setBackupPolicy(world);
   requireDone(await commands.setSecret('info'));
   requireDone(await commands.deploy(plan));
+  if (!world.hasBackups) return;
 
   const database = world.database(databaseName);
   const hasBackups = await world.until(
@@ -151,6 +167,14 @@ async function startShop(world: HostingWorld, checks: Checks): Promise<void> {
 
   for (let attempts = 0; attempts < 3 && world.app(appName)?.isStopped; attempts++)
     await checks.starts.allow('start', () => new Commands(world, quietMsMax).change('start'));
+}
+
+/** Deploys a crashing release again and again, as CI may. */
+export async function pushFailures(world: HostingWorld, checks: Checks): Promise<void> {
+  const plan = volumePlan({ image: 1_000, faulty: 'web' });
+
+  for (let pushes = 0; pushes < failingPushes; pushes++)
+    await checks.starts.allow('deploy', () => new Commands(world, quietMsMax).deploy(plan));
 }
 
 /** A faulty release stays if its data does, or if the operator has restored its point. The operator then deploys a fix. */

@@ -53,6 +53,10 @@ export class HostingWorld implements Surroundings {
   readonly clocks = new Clocks(this.scheduler);
   /** The machines can mount volumes, and `shop` has one. Set it before `run`. */
   hasVolume = false;
+  /** Its policy names a repository and a backup folder. Set it before `run`. */
+  hasBackups = true;
+  pointBytes = 0;
+  onDataUse: Surroundings['onDataUse'] = () => undefined;
   /** The faults have ended. Jobs then end at once, because waiting for them would only cost time. */
   isQuiet = false;
   /** The share of the copies of conversions that fail. */
@@ -120,7 +124,7 @@ export class HostingWorld implements Surroundings {
   /** Starts the machines, and lets time pass until `body` has ended. Call it once. */
   async run<T>(body: () => Promise<T>): Promise<T> {
     const restoreGlobals = useVirtualGlobals();
-    const restoreFiles = useVirtualFiles();
+    const restoreFiles = useVirtualFiles((name) => this.machines.find((one) => one.name === name)!.space.freeBytes);
     const restoreClocks = this.clocks.use();
     try {
       const result = this.#outside.enter(async () => {

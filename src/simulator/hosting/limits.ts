@@ -109,3 +109,15 @@ export const policyMs = 5_000;
 export const viewMs = 250;
 /** An operator presses Ctrl-C at the latest this long after the phase with faults. */
 export const lastPatienceMs = 15_000;
+/** The size of a disk, and what another program leaves of it: little, too little for restore points, and nearly nothing. */
+export const diskBytes = 2 ** 40;
+export const fullDiskBytes: readonly number[] = [1_200, 700, 300].map((mebibytes) => mebibytes * 2 ** 20);
+/** The space that a point of the volume takes for each file that is written after it. */
+export const fileBytes = 4 * 2 ** 20;
+/** The first backup of a lineage reaches the repository within this time. */
+export const baseUploadMsMax = 40_000;
+/** One in this many seeds has no backups, if its commands need none. */
+export const plainSeedStride = 3;
+/** One in this many seeds with a volume ends with more failing deployments than any bound of points allows. */
+export const failingSeedStride = 8;
+export const failingPushes = 12;

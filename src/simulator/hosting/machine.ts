@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Assignment } from '../../apps/hosting/index.ts';
 import type { Random } from '../../foundation/base/index.ts';
 import { ProgramFolder } from '../../peer/folder/index.ts';
 import type { ProgramHost } from '../../peer/process/maintenance/index.ts';
@@ -8,6 +9,7 @@ import type { Stage } from '../models/index.ts';
 import type { BackupModel } from './backups/backupModel.ts';
 import type { RepositoryModel } from './backups/repositoryModel.ts';
 import type { Clocks } from './clocks.ts';
+import { DiskSpace } from './diskSpace.ts';
 import type { Ledger } from './ledger.ts';
 import { restartMs } from './limits.ts';
 import type { Backend } from './peer/modelPeer.ts';
@@ -36,6 +38,10 @@ export interface Surroundings extends Backend {
   readonly hasVolume: boolean;
   readonly isQuiet: boolean;
   readonly failureShare: number;
+  /** The space of the points of the volume, on each copy. */
+  pointBytes: number;
+  /** Called when a release command begins, and when an instance starts on the volume. */
+  onDataUse(task: Assignment): void;
 }
 
 /** The programs of a machine, from its start to its crash. */
@@ -59,6 +65,7 @@ export class Machine {
   cutUntilMs = Number.NEGATIVE_INFINITY;
   /** Another program takes most of its memory. */
   isShortOfMemory = false;
+  readonly space: DiskSpace = new DiskSpace(() => this.#world.pointBytes);
   /** Its disk, by the ids of the data. */
   readonly logs = new Map<string, DatabaseFiles>();
   readonly folders = new Map<string, FolderFiles>();

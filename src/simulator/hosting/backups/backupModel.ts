@@ -19,6 +19,8 @@ interface Chain {
 
 /** Models the backups that runners make: a chain for each lineage of a database, and snapshots of folders. */
 export class BackupModel {
+  /** The time in which the first backup of a lineage arrives. */
+  uploadMs = 0;
   readonly #repository: RepositoryModel;
   readonly #ledger: Ledger;
   readonly #chains = new Map<string, Chain>();

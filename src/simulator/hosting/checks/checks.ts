@@ -16,6 +16,7 @@ import { ServingCheck } from './servingCheck.ts';
 import { StartCommands } from './startCommands.ts';
 import { checkStops } from './stopChecks.ts';
 import { StoreChecks } from './storeChecks.ts';
+import { UndoChecks } from './undoChecks.ts';
 import { checkUpgrades } from './upgradeChecks.ts';
 import { checkWorkflows } from './workflowChecks.ts';
 
@@ -25,6 +26,7 @@ export class Checks {
   readonly data: DataChecks;
   readonly serving: ServingCheck;
   readonly #points: PointChecks;
+  readonly #undo: UndoChecks;
   readonly #world: HostingWorld;
   /** The releases of `shop` that became live while its service was paused, so that no instance has tested them. */
   readonly #untested = new Set<number>();
@@ -34,6 +36,7 @@ export class Checks {
     this.data = new DataChecks(world);
     this.serving = new ServingCheck(world);
     this.#points = new PointChecks(world);
+    this.#undo = new UndoChecks(world);
 
     watchRecord(
       world,
@@ -64,6 +67,7 @@ export class Checks {
 
     this.data.checkReplaced();
     this.#points.checkDiscarded();
+    await this.#undo.checkPromises();
   }
 
   #problems(): readonly string[] {

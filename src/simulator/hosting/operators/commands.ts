@@ -41,6 +41,8 @@ export type Outcome =
   { readonly kind: 'done' | 'open' } | { readonly kind: 'refused' | 'failed'; readonly reason: string };
 
 const by = 'an operator';
+/** The requester of the commands with `--without-point`. */
+export const hastyOperator = 'a hasty operator';
 
 type Progress = Result<'running' | 'done', string>;
 

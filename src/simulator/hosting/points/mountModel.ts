@@ -1,6 +1,7 @@
 import {
   type FolderRestore,
   pendingReversalOf,
+  pointShortageAt,
   type RepositoryOrder,
   type VolumeOrder,
   type VolumeState,
@@ -9,6 +10,7 @@ import { VolumeHold } from '../../../apps/runner/volumes/index.ts';
 import { PointKeeper, type PointLayer, volumeTickMs } from '../../../apps/volume/index.ts';
 import type { PostgresModel } from '../../models/index.ts';
 import { stateOfRound } from '../backups/backupModel.ts';
+import type { DiskSpace } from '../diskSpace.ts';
 import { copyMsMax, volumeBackupMs } from '../limits.ts';
 import type { Surroundings } from '../machine.ts';
 import { waitFor } from '../waitFor.ts';
@@ -19,6 +21,7 @@ export interface MountModelInit {
   readonly server: PostgresModel;
   readonly log: readonly number[];
   readonly world: Surroundings;
+  readonly space: DiskSpace;
 }
 
 type HoldParts = ConstructorParameters<typeof VolumeHold>;
@@ -56,7 +59,7 @@ export class MountModel {
 
     this.#keeper = new PointKeeper(this.#newLayer(), order, ignore);
     this.#hold = this.#newHold();
-    this.#timer = setInterval(() => this.#keeper.tick(undefined), volumeTickMs);
+    this.#timer = setInterval(() => this.#tick(), volumeTickMs);
     void this.#mount(reversal?.point);
   }
 
@@ -67,6 +70,7 @@ export class MountModel {
     const isFetched = this.#fetch !== undefined && performance.now() >= this.#fetch.dueMs;
     return {
       points,
+      figures: { bytes: 0, points: this.content.pointBytes },
       hasFiles: true,
       hold: this.#hold.stateWith(this.#keeper.hold),
       reverted: this.reversal,
@@ -146,6 +150,13 @@ export class MountModel {
     return false;
   }
 
+  #tick(): void {
+    const { world, space } = this.#init;
+    world.pointBytes = Object.values(this.content.pointBytes).reduce((sum, bytes) => sum + bytes, 0);
+
+    this.#keeper.tick(pointShortageAt(space.freeBytes));
+  }
+
   /** A point that is gone cannot be mounted. The record learns that from the report. */
   async #mount(point: string | undefined): Promise<void> {
     this.#lacksPoint = point !== undefined && !this.content.points.has(point);
@@ -171,13 +182,16 @@ export class MountModel {
     if (await this.flush(this.begin({ kind: 'take', point }))) done(() => this.#holdCount--);
   }
 
-  /** It has only the members that the keeper uses. Points take no space. */
+  /** It has only the members that the keeper uses. */
   #newLayer(): PointLayer {
     const { content } = this;
 
     const layer: Partial<PointLayer> = {
       get points() {
         return [...content.points.keys()];
+      },
+      get bytes() {
+        return content.pointBytes;
       },
       take: (point, done) => void this.#take(point, done),
       remove: (points) => void this.begin({ kind: 'remove', points }),

@@ -40,3 +40,10 @@ function logOf(world: HostingWorld, kind: 'folder' | 'database'): readonly numbe
 
   return [disk, restored].find((one) => one?.lineage === lineage)!.log;
 }
+
+/** Whether the volume, or a backup of the database, still has a point. */
+export function hasPoint(world: HostingWorld, kind: 'folder' | 'database', id: string): boolean {
+  return kind === 'folder'
+    ? volumeOf(world).points.has(id)
+    : typeof world.backups.readPoint(databaseName, id) !== 'string';
+}

@@ -55,6 +55,7 @@ export class ShopPrograms {
   async #start(task: Assignment, mount: MountModel): Promise<void> {
     const start = { mount, dueMs: Number.POSITIVE_INFINITY };
     this.#starts.set(task.id, start);
+    this.#host.world.onDataUse(task);
     this.#host.world.imageWatch.onStart(task, mount.content.files);
 
     if (isMigrating(task)) await this.#writerOf(task, 'instance').writeInTurn();

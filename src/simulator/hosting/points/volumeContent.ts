@@ -1,3 +1,5 @@
+import { fileBytes } from '../limits.ts';
+
 /** A change of a volume. Its copies replicate a log of these. */
 export type VolumeChange =
   | { readonly kind: 'write' }
@@ -21,6 +23,14 @@ export class VolumeContent {
     this.#log = log;
     this.#changes = changes;
     this.update();
+  }
+
+  /** By id: the space for the files that were written between a point and the next one. */
+  get pointBytes(): Record<string, number> {
+    const states = [...this.points.values(), this.files];
+    const bytesAfter = (i: number): number => Math.abs(states[i + 1]!.length - states[i]!.length) * fileBytes;
+
+    return Object.fromEntries([...this.points.keys()].map((id, i) => [id, bytesAfter(i)]));
   }
 
   /** Applies the entries that the log has got since the last call. */

@@ -52,7 +52,9 @@ export class VolumeModel {
     this.#unmountIfOutdated();
     if (!server.isOpen) return;
 
-    this.mount ??= new MountModel({ server, log: this.#host.disk!.log, world: this.#world }, this.#order);
+    const world = this.#world;
+    const { space } = world.machines.find(({ name }) => name === this.#host.name)!;
+    this.mount ??= new MountModel({ server, log: this.#host.disk!.log, world, space }, this.#order);
     this.mount.step(repository);
   }
 

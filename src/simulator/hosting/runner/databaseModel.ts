@@ -39,6 +39,8 @@ export class DatabaseModel {
   #work: RestoreWork | undefined;
   #closedMs: number | undefined;
   #caughtUp: DatabaseState['caughtUp'];
+  /** The lineage whose first backup is on its way, and its start on the monotonic clock. */
+  #upload: { readonly lineage: string; readonly beganMs: number } | undefined;
 
   constructor(host: DatabaseFiles, { backups, ledger, clocks }: Surroundings) {
     this.server = new PostgresModel(host);
@@ -129,13 +131,20 @@ export class DatabaseModel {
     if (role !== 'primary' && (role !== 'standby' || timeline === 0 || this.server.isTrap)) return;
 
     const nowMs = this.#clocks.wallMsOf(record.primary);
-    if (this.#backups.beganMsOf(record.lineage) === undefined && baseDelayMsOf(record, nowMs) > 0) return;
+    const isFirst = this.#backups.beganMsOf(record.lineage) === undefined;
+    if (isFirst && (this.#isUploading(record) || baseDelayMsOf(record, nowMs) > 0)) return;
 
     this.#backups.archive(record.name, disk, nowMs);
     if (closedMs === undefined || this.#host.reach(record.primary)?.position !== disk.log.length) return;
 
     this.#backups.close(record.lineage, closedMs);
     this.#caughtUp = { closedMs, isSaved: this.#backups.beganMsOf(record.lineage)! <= closedMs };
+  }
+
+  #isUploading({ lineage }: Database): boolean {
+    if (this.#upload?.lineage !== lineage) this.#upload = { lineage, beganMs: this.#host.nowMs() };
+
+    return this.#host.nowMs() - this.#upload.beganMs < this.#backups.uploadMs;
   }
 
   #restore(work: RestoreWork): void {

@@ -209,6 +209,7 @@ export class RunnerModel implements Runner, ConversionRunner {
     world.runWatch.onBegin({ task, machine, beganMs: performance.now(), isRunning });
     if (task.app === appName && task.command === jobCommand) void this.shop?.write({ kind: 'job', task }, isRunning);
 
+    if (task.command !== jobCommand) world.onDataUse(task);
     if (task.command === jobCommand) void this.#runJobCommand(run);
     else void migrate(task.command, { ledger: world.ledger, random, run, primary: () => data.primaryOf(task.app) });
   }
@@ -243,12 +244,13 @@ export class RunnerModel implements Runner, ConversionRunner {
   /** Like the real one, it reports after each order and each change. */
   #report(): void {
     const { machine, data } = this.#init;
-    const changing = { ...data.states, hasBackupFolder: this.#hasBackupFolder, claims: this.#claims };
+    const { freeBytes } = machine.space;
+    const changing = { ...data.states, freeBytes, hasBackupFolder: this.#hasBackupFolder, claims: this.#claims };
     const text = JSON.stringify(changing);
     if (text === this.#reported) return;
 
     this.#reported = text;
-    const fixed = { relay: machine.name, freeBytes: 2 ** 40, majors: [postgresMajor], architecture: 'x64', containers };
+    const fixed = { relay: machine.name, majors: [postgresMajor], architecture: 'x64', containers };
     this.data.onReport({ ...fixed, ...changing });
   }
 
