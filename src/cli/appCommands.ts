@@ -2,6 +2,7 @@ import { type Command, type CommandOptions, Option } from 'commander';
 import { Exit } from './core/exit.ts';
 import { repeated } from './core/repeated.ts';
 import { wholeNumber } from './core/wholeNumber.ts';
+import { withoutPointOption } from './core/withoutPoint.ts';
 import { addGitCommands } from './git/gitCommands.ts';
 import { addPointCommands } from './points/pointCommands.ts';
 import { addUpdateCommands, addUpdateOptions } from './updates/updateCommands.ts';
@@ -21,6 +22,7 @@ export function addAppCommands(program: Command, ofPeers: OfPeers): void {
     .option('--to <release>', 'number of the release (default: the one before)')
     .option('--with-data', 'also take all its data back to the end of that release')
     .option('--dry-run', 'with --with-data: only say what would happen')
+    .option(...withoutPointOption)
     .option('-y, --yes', 'with --with-data: do not ask on a terminal')
     .action(async (name, { withData, ...options }) =>
       withData || options.dryRun
@@ -110,6 +112,7 @@ function addDeployCommand(program: Command, add: Add): void {
     .option('--expires <time>', 'make a preview, which is deleted with its data this long from now, such as 3d')
     .option('--drop-variables', 'go on although variables of a Compose file lose their values')
     .option('--leave-data', 'go on although a renamed service gets an empty database, folder or store')
+    .option(...withoutPointOption)
     .option('--stored-images', 'go on with the last pulled images if their registry does not answer')
     .action(async (folder, options) => (await import('./deploy/deploy.ts')).deploy(folder, options));
 
@@ -175,6 +178,7 @@ function addAppsCommand(program: Command, add: Add): void {
   add(apps, 'convert', 'make a copied folder a replicated volume, or PostgreSQL a managed database')
     .argument('<app.service>', 'the service, such as shop.web; it stops meanwhile')
     .option('--managed', 'make a container of PostgreSQL a managed database instead; its application stops meanwhile')
+    .option(...withoutPointOption)
     .action(async (name, options) => (await import('./apps/conversion.ts')).convert(name, options));
   add(apps, 'delete-data', 'delete a database, a folder or a Redis store that is unused, on all peers')
     .argument('<app.service>', 'the data, such as shop.db')
@@ -195,6 +199,7 @@ function addRemovalCommands(apps: Command, add: Add): void {
     .option('--at <time>', 'the time in UTC, such as 2026-12-22T13:00Z, or 10m for ten minutes ago')
     .option('--as <name>', 'restore into a new application, and leave the original as it is')
     .option('--dry-run', 'only say which moment it would reach, and what it would discard')
+    .option(...withoutPointOption)
     .option('-y, --yes', 'do not ask on a terminal')
     .action(async (name, options) => (await import('./points/appRestore.ts')).restoreApp(name, options));
 }

@@ -34,6 +34,8 @@ export interface AppPlan {
   readonly sleepAfterMs?: number | undefined;
   /** How long its new instances must run without a restart; missing: the default. */
   readonly healthyMs?: number | undefined;
+  /** POINT-6: the services whose files its release command may change although no point can have them. */
+  readonly withoutPoints?: readonly string[] | undefined;
   /** No file lists secrets, so each release gives its services all of them. */
   readonly hasAllSecrets?: true | undefined;
   /** Set by the peer. Missing if it was deployed when processes reached all ports of their machine. */

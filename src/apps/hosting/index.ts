@@ -141,6 +141,7 @@ export {
   drainSessionsMs,
   icuMajorMin,
   postgresMajorMin,
+  restoreAliveMs,
   restoreReserveBytes,
   roomBytesMin,
   surveyMs,
@@ -269,24 +270,39 @@ export { needsGuard, stoppedAtStart, withClients, withNewerImages, withStartAfte
 export {
   type Hold,
   type HoldState,
+  type KeptPoint,
   type PointMark,
   pendingReversalOf,
   pointBytesOf,
-  pointShortageAt,
   type Reversal,
 } from './points/holds.ts';
 export {
   holdMsMax,
   lostPointSweepsMax,
+  pastRestoresMax,
   pointNoteLengthMax,
   pointRoomBytesMin,
   pointSweepsMax,
   pointsMax,
+  writeRoomBytesMin,
 } from './points/limits.ts';
+export {
+  type LocalBackupState,
+  type LocalStoreRecord,
+  localHolderOf,
+  needsLocalStores,
+  type PeerPresence,
+  presenceIn,
+  type StoreBase,
+  storeBasesWith,
+} from './points/localBackups.ts';
+export { gonePartsOf, type LostPart, localLossOf, lostPartsOf, type PointPlaces } from './points/lostParts.ts';
+export { dataOf, isAmong, presentReleaseOf, setOf } from './points/pointData.ts';
+export { isOnlyCopyPoint, quotaProblemOf, withPoint } from './points/pointQuotas.ts';
+export { isChanging, type PointSpace, surplusBaseOf, surplusOf } from './points/pointSpace.ts';
 export { RestoreFence } from './points/restoreFence.ts';
 export {
   type AppPoints,
-  isOnlyCopyPoint,
   noAppPoints,
   type PastRestore,
   type PointData,
@@ -297,7 +313,6 @@ export {
   type Uncovered,
   usablePointsOf,
   withPastRestore,
-  withPoint,
 } from './points/restorePoint.ts';
 export { Apps, type ServiceFigures } from './port.ts';
 export { asTemplate, expand, type LookUp, referencesIn, releaseValuePrefix } from './references.ts';

@@ -32,6 +32,8 @@ import { homeOf } from './locality/home.ts';
 import type { Protection, RefusalCount, Throttling } from './overload/requestLimits.ts';
 import { runsOnce } from './placement.ts';
 import { isClosed, isUncheckedUpdate, releaseOfService, restoreStop } from './points/guard.ts';
+import { needsLocalStores } from './points/localBackups.ts';
+import { isChanging } from './points/pointSpace.ts';
 import { type CheckRules, checkRulesOf } from './rollout/checkRules.ts';
 import { touchesData } from './rollout/regression.ts';
 import { restartsOf } from './rollout/restarts.ts';
@@ -186,6 +188,8 @@ export interface RunnerOrder {
   readonly isLeaving?: boolean;
   /** The databases and folders of all applications. */
   readonly data?: readonly DataSpec[];
+  /** Some application needs local backups of its stores. */
+  readonly hasStores?: true;
   /** The containers of the databases with images. Their copies start them. */
   readonly servers?: readonly Assignment[];
   /** The names of the folders with a service that has no ready instance, also if it was stopped. */
@@ -302,6 +306,7 @@ export function orderFor(
   return {
     assignments,
     ...(layers.length > 0 && { layers }),
+    ...(apps.some(({ app }) => needsLocalStores(app)) && { hasStores: true }),
     standby,
     data,
     servers,
@@ -334,10 +339,11 @@ function withHome(routes: readonly Route[], home: string | undefined, self: stri
 }
 
 function withAppState(spec: DataSpec, app: App, hosts: readonly Host[]): DataSpec {
-  if (spec.kind !== 'database') return spec;
-  if (stopsOf(app).some(({ owner }) => owner === restoreStop)) return { ...spec, isRestoring: true };
+  const own: DataSpec = isChanging(app) ? { ...spec, isChanging: true } : spec;
+  if (spec.kind !== 'database') return own;
+  if (stopsOf(app).some(({ owner }) => owner === restoreStop)) return { ...own, isRestoring: true };
 
-  return isAtRest(app, hosts) ? { ...spec, isIdle: true } : spec;
+  return isAtRest(app, hosts) ? { ...own, isIdle: true } : own;
 }
 
 /**

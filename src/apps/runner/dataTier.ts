@@ -16,6 +16,7 @@ import {
   type DatabaseParts,
   Gate,
   Installations,
+  localFolderIn,
   retireCopy,
   type ServerImages,
 } from './postgres/index.ts';
@@ -223,6 +224,7 @@ export class DataTier {
       self,
     );
     removeCopies(stores, ids);
+    removeCopies(localFolderIn(stores), deleted);
     void this.replaced.removeDeleted(deleted);
   }
 

@@ -17,7 +17,7 @@ export type { RestartFindings, VolumeHost } from './host.ts';
 export { volumeTickMs } from './limits.ts';
 export { type CopyReply, type CopyRequest, copyReply, copyRequest, type Link, type LinkListener } from './messages.ts';
 export { type PointArea, wholeRangeOf } from './points/pointArea.ts';
-export { PointKeeper, type Shortage } from './points/pointKeeper.ts';
+export { PointKeeper } from './points/pointKeeper.ts';
 export { PointLayer } from './points/pointLayer.ts';
 export type { SparseDevice } from './points/pointStore.ts';
 export type { Device } from './primary.ts';

@@ -6,6 +6,7 @@ import { holderOf } from '../connection/remoteCommand.ts';
 import { Exit } from '../core/exit.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
 import { deployPollMs, leadMsMax } from '../core/limits.ts';
+import { type WithoutPointFlag, withoutPointQuery } from '../core/withoutPoint.ts';
 import { change, reportOf } from './appData.ts';
 import { goesOnText, runWorkflow } from './operationFollower.ts';
 import { parseServiceName } from './serviceName.ts';
@@ -13,7 +14,7 @@ import { parseServiceName } from './serviceName.ts';
 /** Converts the folder of a service, and waits for the result. `name`: `APP.SERVICE`. */
 export function convert(
   name: string,
-  { managed, ...flags }: PeerFlags & { readonly managed?: boolean },
+  { managed, ...flags }: PeerFlags & WithoutPointFlag & { readonly managed?: boolean },
 ): Promise<void> {
   return managed ? convertToDatabase(name, flags) : convertToVolume(name, flags);
 }
@@ -40,10 +41,13 @@ async function whenConverted(name: string, flags: PeerFlags): Promise<void> {
   }
 }
 
-async function convertToDatabase(name: string, flags: PeerFlags): Promise<void> {
+async function convertToDatabase(name: string, flags: PeerFlags & WithoutPointFlag): Promise<void> {
   const { app, service } = parseServiceName(name);
   const holder = await holderOf(app, service, flags);
-  const query = new URLSearchParams(holder === undefined ? {} : { [atParameter]: holder });
+  const query = new URLSearchParams({
+    ...(holder !== undefined && { [atParameter]: holder }),
+    ...withoutPointQuery(flags),
+  });
   const path = `/app-data/${encodeURIComponent(app)}/${encodeURIComponent(service)}/convert-database?${query}`;
 
   await runWorkflow(path, 'The conversion', `${name} was not converted`, flags);

@@ -18,13 +18,14 @@ import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
 import { deployPollMs, newDatabaseMsMax } from '../core/limits.ts';
+import { type WithoutPointFlag, withoutPointQuery } from '../core/withoutPoint.ts';
 import { change, reportOf } from './appData.ts';
 import { sinceMsOf } from './appLogs.ts';
 import { checkCanDisable, printDisabled, sparesOthers } from './disabledAccess.ts';
 import { goesOnText, restorePatience } from './operationFollower.ts';
 import { parseServiceName } from './serviceName.ts';
 
-export interface DatabaseRestoreFlags extends PeerFlags {
+export interface DatabaseRestoreFlags extends PeerFlags, WithoutPointFlag {
   /** Missing: the end of the backup. */
   readonly at?: string | undefined;
   readonly snapshot?: string | undefined;
@@ -73,7 +74,8 @@ async function replaceDatabase(
   if (report.hasImage && from !== name) await checkCanDisable('--as', flags);
 
   const at = atMs === undefined ? undefined : new Date(atMs).toISOString();
-  const query = new URLSearchParams({ at: at ?? 'end', ...(snapshot && { snapshot }), ...(from !== name && { from }) });
+  const source = { ...(snapshot && { snapshot }), ...(from !== name && { from }) };
+  const query = new URLSearchParams({ at: at ?? 'end', ...source, ...withoutPointQuery(flags) });
   if (sparesOthers(flags)) query.set('spare-others', '');
 
   const { restore: id } = await change(app, service, `/restore?${query}`, flags, {

@@ -129,6 +129,8 @@ interface Following {
 }
 
 async function takenBackText(name: string, rollout: Rollout, { reader, notes, advice }: Following): Promise<string> {
+  if (rollout.refusal !== undefined) return `v${rollout.to} was not deployed, because ${rollout.refusal}.`;
+
   const app = await untilServing(() => readApp(name, reader));
   const news = rollout.notes?.filter((note) => !notes.has(note)) ?? [];
   const lines = [

@@ -43,10 +43,11 @@ export function choiceLines({ name, release, rollout, ahead = {} }: AppReport): 
   const choice = rollout?.choice;
   const reason = choice?.obstacle === undefined ? '' : `, because ${choice.obstacle}`;
   const restore = `  selfman rollback ${name} --with-data    goes back to ${choice?.point}, and discards all writes since then`;
+  const changes = choice?.isUndone
+    ? 'What it had changed before that'
+    : `Whatever v${rollout?.to} has changed in the data`;
   if (kept.length === 0)
-    return choice === undefined
-      ? []
-      : [`Whatever v${rollout!.to} has changed in the data stays${reason}. If v${release} cannot use that:`, restore];
+    return choice === undefined ? [] : [`${changes} stays${reason}. If v${release} cannot use that:`, restore];
 
   return [
     `The data was not taken back${reason}.`,

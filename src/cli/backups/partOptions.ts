@@ -1,7 +1,8 @@
 import { Option } from 'commander';
+import { type WithoutPointFlag, withoutPointOption } from '../core/withoutPoint.ts';
 
 /** The values of `partOptions`. */
-export interface PartFlags {
+export interface PartFlags extends WithoutPointFlag {
   readonly database?: string;
   readonly folder?: string;
   readonly store?: string;
@@ -28,5 +29,6 @@ export function partOptions(): Option[] {
     ),
     new Option('--as <name>', 'restore into this other APP.SERVICE or TYPE/NAME, and leave the original as it is'),
     new Option('--to <directory>', 'restore the database or folder into a new directory on this machine'),
+    new Option(...withoutPointOption),
   ];
 }

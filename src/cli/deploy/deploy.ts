@@ -16,6 +16,7 @@ import { PatientReader } from '../connection/patientReader.ts';
 import { durationMsOf } from '../core/duration.ts';
 import { Exit } from '../core/exit.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
+import { type WithoutPointFlag, withoutPointQuery } from '../core/withoutPoint.ts';
 import { appIn, type DeployedApp } from '../project/appFolder.ts';
 import { readSetup } from '../project/appSetup.ts';
 import { chosenAppIn, withNames } from '../project/chosenApp.ts';
@@ -24,7 +25,7 @@ import { archivesOf, uploadArchive } from '../project/imageArchives.ts';
 import { writeAppFile } from '../project/initialFile.ts';
 import { packedRelease, releaseLine } from '../project/packedFiles.ts';
 
-interface DeployFlags extends CheckFlags {
+interface DeployFlags extends CheckFlags, WithoutPointFlag {
   /** Say what would run, and deploy nothing. */
   readonly check?: boolean;
   /** Write what was found as `selfman.yaml`, and deploy nothing. */
@@ -162,6 +163,7 @@ function queryOf(flags: DeployFlags): URLSearchParams {
     ...(withJobs && { 'with-jobs': '' }),
     ...(flags.exactImages && { 'exact-images': '' }),
     ...(flags.storedImages && { 'stored-images': '' }),
+    ...withoutPointQuery(flags),
     ...(flags.upgradePostgres && { 'upgrade-postgres': '' }),
     ...(flags.acceptUnknown && { 'accept-unknown': '' }),
     ...(flags.rehearse && { rehearse: '' }),

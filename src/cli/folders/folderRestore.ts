@@ -12,10 +12,11 @@ import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
 import { deployPollMs } from '../core/limits.ts';
+import { type WithoutPointFlag, withoutPointQuery } from '../core/withoutPoint.ts';
 import { folderIn } from './folderNames.ts';
 import { writeNewDirectory } from './newDirectory.ts';
 
-export interface FolderRestoreFlags extends PeerFlags {
+export interface FolderRestoreFlags extends PeerFlags, WithoutPointFlag {
   /** Missing: the newest backup. */
   readonly at?: string | undefined;
   readonly snapshot?: string | undefined;
@@ -52,7 +53,7 @@ async function replaceFolder(
   flags: FolderRestoreFlags,
 ): Promise<void> {
   const { app, service } = parseServiceName(name);
-  const query = new URLSearchParams({ from });
+  const query = new URLSearchParams({ from, ...withoutPointQuery(flags) });
   if (atMs !== undefined) query.set('at', new Date(atMs).toISOString());
   if (flags.snapshot !== undefined) query.set('snapshot', flags.snapshot);
   if (sparesOthers(flags)) query.set('spare-others', '');

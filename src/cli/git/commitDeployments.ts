@@ -13,22 +13,25 @@ import { PatientReader } from '../connection/patientReader.ts';
 import { Exit } from '../core/exit.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
 import { delayShownMs, deployPollMs, requestWaitMsMax } from '../core/limits.ts';
+import { withoutPointQuery } from '../core/withoutPoint.ts';
 import { obstacleLines, readSource } from './sourceStatus.ts';
 
 interface RedeployFlags extends PeerFlags {
   readonly pull?: number;
   readonly dropVariables?: boolean;
   readonly leaveData?: boolean;
+  readonly withoutPoint?: boolean;
 }
 
 export async function redeploy(
   name: string,
-  { pull, dropVariables, leaveData, ...flags }: RedeployFlags,
+  { pull, dropVariables, leaveData, withoutPoint, ...flags }: RedeployFlags,
 ): Promise<void> {
   const query = new URLSearchParams({
     ...(pull !== undefined && { pull: String(pull) }),
     ...(dropVariables && { 'drop-variables': '' }),
     ...(leaveData && { 'leave-data': '' }),
+    ...withoutPointQuery({ withoutPoint }),
   });
 
   await sendChange(`/sources/${encodeURIComponent(name)}/deploy?${query}`, flags);

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import { repeated } from '../core/repeated.ts';
 import { wholeNumber } from '../core/wholeNumber.ts';
+import { withoutPointOption } from '../core/withoutPoint.ts';
 
 type Add = (parent: Command, usage: string, description: string) => Command;
 
@@ -24,6 +25,7 @@ export function addGitCommands(program: Command, add: Add): void {
     .option('--pull <number>', 'deploy the preview of this pull request', wholeNumber)
     .option('--drop-variables', 'go on although variables of a Compose file lose their values')
     .option('--leave-data', 'go on although a renamed service gets an empty database, folder or store')
+    .option(...withoutPointOption)
     .action(async (name, options) => (await import('./commitDeployments.ts')).redeploy(name, options));
   add(git, 'webhook <name>', 'print the address and the secret of the webhook, and the deploy key').action(
     async (name, options) => (await import('./follow.ts')).showAccess(name, options),

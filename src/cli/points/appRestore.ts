@@ -7,8 +7,9 @@ import type { PeerFlags } from '../connection/httpClient.ts';
 import { Exit } from '../core/exit.ts';
 import { setInterruptNote } from '../core/interruptNote.ts';
 import { isConfirmed } from '../core/prompt.ts';
+import { type WithoutPointFlag, withoutPointQuery } from '../core/withoutPoint.ts';
 
-interface ConfirmFlags extends PeerFlags {
+interface ConfirmFlags extends PeerFlags, WithoutPointFlag {
   readonly yes?: boolean;
   readonly dryRun?: boolean;
   readonly as?: string;
@@ -55,7 +56,7 @@ async function restoreTo(
   if (!yes && as === undefined && !(await isConfirmed(`Restore ${name}?`))) throw new Exit(1, 'Nothing was restored.');
 
   // A deployment in between must not change what was confirmed.
-  const confirmed = plan.point === undefined ? wanted : { point: plan.point };
+  const confirmed = { ...(plan.point === undefined ? wanted : { point: plan.point }), ...withoutPointQuery(flags) };
   await runWorkflow(`/apps/${name}/restore-data?${queryOf(confirmed)}`, 'The restore', 'Nothing was restored', flags);
   if (as !== undefined) return;
 

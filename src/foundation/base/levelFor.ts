@@ -128,6 +128,8 @@ export const levelFor = {
   /** Followed branches. An older manager would not deploy them. */
   sources: 15,
 
+  /** Local backups of stores, and changes that wait for their restore points. */
+  requiredPoints: 16,
   /** The settings and migrations of safe defaults. An older peer would ignore them, and expose what they protect. */
   safeDefaults: 16,
   /** `transact` writes nothing if one of its changes fails. */

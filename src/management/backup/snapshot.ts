@@ -21,6 +21,8 @@ export interface SnapshotLabel {
   readonly bytes: number;
   /** The part of `bytes` that lies in holes of sparse files, and takes no room after a sparse restore. */
   readonly holeBytes?: number | undefined;
+  /** For a volume: it has all files that were synced before this time. */
+  readonly wholeMs?: number | undefined;
   /** The version of PostgreSQL. */
   readonly major?: number;
   /** The last segment in the log of a database. */
@@ -95,6 +97,7 @@ const optionalNumbers = [
   'pieces',
   'interim',
   'holeBytes',
+  'wholeMs',
 ] as const;
 
 /** The tag of all snapshots in format 1. Others in the same repository are left alone. */

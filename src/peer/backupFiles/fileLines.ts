@@ -4,7 +4,7 @@ import { appendFile } from 'node:fs/promises';
 /** Called before each write with its size. It may delay the work, and end it by an error. */
 export type BeforeWrite = (bytes: number) => Promise<void>;
 
-const lineFeed = 10;
+export const lineFeed = 10;
 /** A write for each short line would take far longer than making it. */
 const writeLengthMin = 64 * 1024;
 

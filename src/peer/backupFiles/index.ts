@@ -14,7 +14,16 @@ export { bytesOfFile, chunksIn, frameOfChunk } from './frames.ts';
 export { PreviewFilter } from './previewFilter.ts';
 export { policyWithout, policyWithRepository } from './restoredPolicy.ts';
 export { type Damage, type FetchedStore, fetchStore, type StoreQuery, StoreRefusal } from './storeAtTime.ts';
-export { checkStoreFiles, type Origin, readStoreFiles, writeStoreFiles } from './storeFiles.ts';
+export {
+  checkStoreFiles,
+  type Origin,
+  readOrigin,
+  readStoreFiles,
+  receiveStoreFiles,
+  sendStoreFiles,
+  writeStoreFiles,
+} from './storeFiles.ts';
+export { continuingChunks, replayStore, type StoreReplay } from './storeReplay.ts';
 export {
   checkSystemFiles,
   partsOf,

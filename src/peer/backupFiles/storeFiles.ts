@@ -1,6 +1,7 @@
 /* The store in a repository: an export of each cell, so that unchanged keys give unchanged bytes. */
+
 import { existsSync } from 'node:fs';
-import { appendFile, readdir, readFile, writeFile } from 'node:fs/promises';
+import { appendFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { type Bytes, type Key, Writer } from '../../foundation/base/index.ts';
 import { amountIn, type BackupRecord } from '../../management/backup/index.ts';
@@ -15,7 +16,7 @@ import {
 import type { CellStream } from '../../management/backup/writer/index.ts';
 import { openSource, type SystemEntry } from '../../management/backup/writer/index.ts';
 import { isNodeRow, type RangeProgress, rowChange } from '../../store/state/index.ts';
-import { type BeforeWrite, LineFile, linesIn } from './fileLines.ts';
+import { type BeforeWrite, LineFile, lineFeed, linesIn } from './fileLines.ts';
 import { bodiesIn, bytesOfFile, frameOf } from './frames.ts';
 
 /** The places in the change log at which the cells were saved. */
@@ -32,14 +33,20 @@ const originName = 'origin.json';
 const listsPrefix = 'lists-';
 const stagedPrefix = 'staged-';
 
-/** Returns the places of the cells in the change log; undefined unless `entry` asks for them, and all cells tell. */
+/**
+ * Returns the places of the cells in the change log; undefined unless `entry` asks for them, and all cells tell.
+ * `selects`: whether a stored key is wanted.
+ */
 export async function writeStoreFiles(
   entry: SystemEntry,
   directory: string,
   beforeWrite: BeforeWrite,
+  selects: (key: Key) => boolean = () => true,
 ): Promise<Origin | undefined> {
   const { cells } = await openSource(entry);
-  const writing = cells.map((cell, i) => writeCell(cell, directory, i, beforeWrite));
+  const writing = cells.map((cell, i) =>
+    writeCell({ ...cell, pieces: selected(cell.pieces, selects) }, directory, i, beforeWrite),
+  );
   try {
     const written = await Promise.all(writing);
     await writeCounts(
@@ -113,6 +120,13 @@ export async function checkStoreFiles(directory: string): Promise<void> {
   while (!(await rows.next()).done);
 }
 
+async function* selected(pieces: CellStream['pieces'], selects: (key: Key) => boolean): CellStream['pieces'] {
+  for await (const piece of pieces) {
+    if (piece.kind === 'rows') yield { ...piece, rows: piece.rows.filter(({ key }) => selects(key)) };
+    else if (piece.kind !== 'elements' || selects(piece.key)) yield piece;
+  }
+}
+
 async function writeCell({ cell, pieces }: CellStream, directory: string, index: number, beforeWrite: BeforeWrite) {
   const file = new LineFile(keysPathOf(directory, index), beforeWrite);
   let keys = 0;
@@ -149,4 +163,34 @@ export async function appendStagedRows(
 
 export function keysPathOf(directory: string, index: number): string {
   return join(directory, `keys-${index + 1}.jsonl`);
+}
+
+/** Yields a folder with one file of keys: their number in a line, and then that file. */
+export async function* sendStoreFiles(directory: string): AsyncGenerator<Uint8Array> {
+  yield Buffer.from(`${await readFile(join(directory, countsName), 'utf8')}\n`);
+  yield* bytesOfFile(keysPathOf(directory, 0));
+}
+
+/** Writes what `sendStoreFiles` has yielded into a new folder. Throws if a key is missing. */
+export async function receiveStoreFiles(
+  bytes: AsyncIterable<Uint8Array>,
+  directory: string,
+  beforeWrite: BeforeWrite,
+): Promise<void> {
+  const counts = join(directory, countsName);
+  const keys = keysPathOf(directory, 0);
+  await mkdir(directory);
+  await writeFile(keys, '');
+
+  let hasCounts = false;
+  for await (const part of bytes) {
+    const end: number = hasCounts ? -1 : part.indexOf(lineFeed);
+    await beforeWrite(part.length);
+
+    if (!hasCounts) await appendFile(counts, end < 0 ? part : part.subarray(0, end));
+    hasCounts ||= end >= 0;
+    if (hasCounts) await appendFile(keys, part.subarray(end + 1));
+  }
+
+  await checkStoreFiles(directory);
 }

@@ -120,6 +120,7 @@ export class Peer {
       policy: this.#policy,
       entry: { ...own, onWait: () => undefined },
       authority: () => security && textOfAuthorities({ authority: security.credential.keys.authority }),
+      hasStores: () => runtime.runner?.data.hasStores ?? false,
       savedImages: () => this.#apps.runner?.savedImages ?? [],
       storedVideos: () => this.#streams.stored,
     });
@@ -376,7 +377,7 @@ export class Peer {
 
   #createLongOperations(manager: MaintenanceTerm): LongOperations {
     const { root, runtime, options, security } = this.#parts;
-    const { storeBackups, scratch, recovery } = this.#repository;
+    const { storeBackups, localStores, scratch, recovery } = this.#repository;
     const all = new LongOperations({
       peer: this.name,
       root,
@@ -385,6 +386,7 @@ export class Peer {
       apps: this.#apps,
       data: this.#data,
       backups: storeBackups,
+      localStores,
       recovery: {
         policy: this.#policy,
         streams: this.#streams.admin,

@@ -101,6 +101,8 @@ const rows = {
   pendingChanges: { name: 'hosting/pending/', type: 'json', isSaved: false },
   /** By application: its restore points. Those of volumes are in no backup. */
   points: { name: 'hosting/points/', type: 'json', isSaved: false },
+  /** The backups of the stores of applications on the disks of peers. */
+  localStores: { name: 'hosting/local-stores', type: 'json', isSaved: false },
   /** By application: its newer images, and what became of them. */
   updates: { name: 'hosting/updates/', type: 'json', isSaved: false },
   /** By `APP/ID`: the open commands and connections of operators. Each expires unless its peer renews it. */

@@ -14,6 +14,8 @@ export interface DataSpec extends Pick<StoredService, 'memoryBytes' | 'postgres'
   readonly isTemporary?: true;
   /** Its application sleeps, and has no process left. */
   readonly isIdle?: true;
+  /** An operation on its application may need the protected restore points. */
+  readonly isChanging?: true;
   /** Its application is stopped for a restore. Only for a database. */
   readonly isRestoring?: true;
 }
@@ -32,6 +34,9 @@ export interface DatabaseOrder {
   readonly failure?: string | undefined;
   /** The `segment` that its archiver reports for the repository. */
   readonly savedSegment?: string | undefined;
+  /** The end of the log of the primary, and the place from which the local backups need it. */
+  readonly position?: number | undefined;
+  readonly localPosition?: number | undefined;
 }
 
 export interface VolumeOrder extends Omit<FolderOrder, 'record'> {
@@ -39,8 +44,10 @@ export interface VolumeOrder extends Omit<FolderOrder, 'record'> {
   readonly version: number;
   /** The time in which all its copies are compared once; missing: never. */
   readonly scrubEveryMs?: number | undefined;
-  /** The lack of space for restore points on the fullest disk of another copy. */
-  readonly shortage?: 'mild' | 'severe' | undefined;
+  /** The free space on the fullest disk of another copy, if that lacks room for restore points. */
+  readonly leastFreeBytes?: number | undefined;
+  /** See `PointSpace`. */
+  readonly keepsProtected?: boolean;
 }
 
 export interface FolderOrder {

@@ -7,10 +7,11 @@ import {
 } from '../../../management/autopilot/index.ts';
 import { putOf, RecordFamily, RecordMirror, systemRecords, type Versioned } from '../../../store/records/index.ts';
 import { Durations } from '../durations.ts';
-import { pointShortageAt } from '../points/holds.ts';
+import { localPositionOf } from '../points/localBackups.ts';
+import { roomOfCopies } from '../points/pointSpace.ts';
 import { ReportBoard } from '../reportBoard.ts';
 import { reportWaitMsFor } from './commonBuild.ts';
-import { type DataOrder, type DataSpec, partsOfDataName, type VolumeOrder } from './dataOrder.ts';
+import { type DataOrder, type DataSpec, partsOfDataName } from './dataOrder.ts';
 import {
   type AnySet,
   type DataPeerReport,
@@ -20,7 +21,6 @@ import {
   type MachineData,
   noPeer,
   servedKindOf,
-  type Volume,
   withoutFigures,
 } from './dataRecords.ts';
 import { decide, newRecord } from './decisions.ts';
@@ -200,11 +200,12 @@ export class DataPeer {
     });
   }
 
-  /** Whether this peer has a copy, waits for a folder, or may have to create a database. Only then it needs figures. */
+  /** Whether this peer has a copy, is an archiver, waits for a folder, or may have to create a database. Only then it needs figures. */
   #mayDecide(sets: readonly AnySet[]): boolean {
+    const { name } = this.#host;
     const isMissing = (spec: DataSpec): boolean => sets.every((set) => specOf(set, [spec]) === undefined);
     return (
-      sets.some(({ copies }) => copies.includes(this.#host.name)) ||
+      sets.some((set) => set.copies.includes(name) || (set.kind === 'database' && set.archiver === name)) ||
       Object.keys(this.#host.report()?.claims ?? {}).length > 0 ||
       this.#host.specs().some((spec) => spec.kind !== 'folder' && isMissing(spec))
     );
@@ -227,7 +228,8 @@ export class DataPeer {
       const savedSegment = archiver?.databases[record.id]?.repository?.segment;
       const bytes = record.sleep?.bytes ?? state?.figures.bytes ?? 0;
       const failure = state?.role === 'failed' ? state.problem : undefined;
-      return [{ record, version, spec, primaryTimeline, savedSegment, failure, bytes, isFull: state?.isFull ?? false }];
+      const log = { savedSegment, position: state?.figures.position, localPosition: localPositionOf(record, archiver) };
+      return [{ record, version, spec, primaryTimeline, ...log, failure, bytes, isFull: state?.isFull ?? false }];
     });
     return {
       self: this.#host.name,
@@ -240,7 +242,7 @@ export class DataPeer {
               spec: specOf(record, specs),
               isLeaving: this.isLeaving,
               scrubEveryMs: this.#scrubEveryMs,
-              shortage: this.#shortageFor(record),
+              ...roomOfCopies(record, specOf(record, specs), this.#hosts),
             }
           : [],
       ),
@@ -251,13 +253,6 @@ export class DataPeer {
       deleted: this.records.flatMap((one) => (one.kind === 'deleted' ? one.id : [])),
       relays: Object.fromEntries(this.#relays),
     };
-  }
-
-  /** A report without figures has no free bytes. */
-  #shortageFor({ copies, primary }: Volume): VolumeOrder['shortage'] {
-    const others = copies.flatMap((peer) => (peer === primary ? [] : (this.#hosts.get(peer) ?? [])));
-
-    return pointShortageAt(Math.min(...others.map(({ freeBytes }) => freeBytes).filter((bytes) => bytes > 0)));
   }
 
   /** A comparison repairs what it finds, so it needs the authority for that. */

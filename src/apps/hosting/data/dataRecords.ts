@@ -2,6 +2,7 @@ import type { RepositoryState, Snapshot } from '../../../management/backup/index
 import type { DisabledAccess, RestoreReport } from '../../../management/httpApi/index.ts';
 import type { ContainerSupport } from '../containers/requirements.ts';
 import type { Hold, HoldState, KeptPoint, Reversal } from '../points/holds.ts';
+import type { LocalBackupState } from '../points/localBackups.ts';
 import type { DatabaseOwner, InstalledExtensions } from '../service/index.ts';
 
 /** The fields that databases, volumes and folders share. */
@@ -16,6 +17,8 @@ export interface DataSet {
   readonly primary: string;
   /** The peers that have or get a copy, including the primary. */
   readonly copies: readonly string[];
+  /** If no restore point can have it, the file must accept that for a release command. Older data counts as accepted. */
+  readonly needsAcceptance?: true;
 }
 
 /** Data whose commits wait for a named standby. Each change checks the version of the record. */
@@ -39,6 +42,8 @@ export interface SynchronousSet extends DataSet {
   /** The primary is down, and no standby may take over. */
   readonly isWaiting: boolean;
   readonly hold?: Hold | undefined;
+  /** The restore points that it keeps, the oldest first. */
+  readonly points?: readonly KeptPoint[] | undefined;
 }
 
 /** A folder on a replicated block device. Its commits are its flushes. */
@@ -50,8 +55,6 @@ export interface Volume extends SynchronousSet, Pick<Folder, 'isNew' | 'restore'
   readonly former?: Folder | undefined;
   /** A term in which no flush can have returned yet. While it lasts, `lastWhole` has all flushed writes (VOL-16). */
   readonly unusedTerm?: number | undefined;
-  /** The restore points that it keeps, the oldest first. */
-  readonly points?: readonly KeptPoint[] | undefined;
   readonly reversal?: Reversal;
 }
 
@@ -136,6 +139,8 @@ export interface RestoreSource {
   /** The start of the id of one backup, which may be that of any database with the name. */
   readonly snapshot?: string | undefined;
   readonly hasRepository?: boolean;
+  /** The local backups on the peer of the restore come `first`, or are the `only` ones. */
+  readonly local?: 'first' | 'only' | undefined;
 }
 
 /** `endMs`: the time of the last commit, if the backup ends before the target. `problem` is empty after a success. */
@@ -238,8 +243,14 @@ export interface DatabaseState extends CopyState {
   readonly backup?: { readonly atMs: number; readonly problem: string };
   /** On the archiver. */
   readonly repository?: RepositoryState | undefined;
-  /** On a primary: the size, and the bytes of log that each standby lacks. */
-  readonly figures: { readonly bytes: number; readonly lag: Readonly<Record<string, number>> };
+  /** On the archiver, and on former ones. */
+  readonly local?: LocalBackupState | undefined;
+  /** On a primary: the size, the bytes of log that each standby lacks, and the end of the log. */
+  readonly figures: {
+    readonly bytes: number;
+    readonly lag: Readonly<Record<string, number>>;
+    readonly position?: number;
+  };
 }
 
 /** All further fields but the first five are those of the primary. */
@@ -353,6 +364,8 @@ export interface MachineData {
   readonly containers?: ContainerSupport;
   /** Whether the backup folder of the policy exists, and answers. */
   readonly hasBackupFolder: boolean;
+  /** It writes local backups, and has read those on its disk. */
+  readonly hasLocalBackups?: true | undefined;
   /** Whether it has restic; missing while it knows of no repository. */
   readonly repositoryAccess?: 'ready' | 'no program';
   /** By id. */

@@ -20,7 +20,8 @@ export function newRecord(
 ): AnySet | undefined {
   if (kind === 'database') return newDatabase(name, situation, postgres);
 
-  return (allowsVolumes ? newVolume(name, situation) : undefined) ?? newFolder(name, situation);
+  const files = (allowsVolumes ? newVolume(name, situation) : undefined) ?? newFolder(name, situation);
+  return files && { ...files, needsAcceptance: true };
 }
 
 /** Returns this peer's next change of a record. `spec` is missing if no application has the data. */

@@ -1,3 +1,4 @@
+import { localArchiversOf } from '../points/localBackups.ts';
 import { canHoldVolumes, canRun, placeCopies } from './copyPlacement.ts';
 import { hasDefect } from './damageRules.ts';
 import {
@@ -16,6 +17,7 @@ import {
   betterStandbyMs,
   firstStandbyMsMax,
   moveMsMax,
+  replaceCopyMs,
   roomBytesMin,
   standbySilentMs,
   unmountableMsMax,
@@ -56,7 +58,7 @@ export function decideAsPrimary(set: Replicated, version: number, situation: Sit
     noteExtensions(primary) ??
     improveStandby(primary) ??
     placeStandbys(primary) ??
-    (set.kind === 'database' ? chooseArchiver(set, situation) : undefined)
+    (set.kind === 'database' ? chooseArchiver(set, own.figures.bytes, situation) : undefined)
   );
 }
 
@@ -221,12 +223,16 @@ function placeStandbys({ set, own, followers, situation }: Primary): Step<Replic
   return placeCopies(set, health, situation);
 }
 
-/** The archiver stays as long as it can, because the backup folder may exist on each peer apart. */
-function chooseArchiver(database: Database, situation: Situation): Step<Database> | undefined {
-  const { archiver, primary } = database;
+/** The archiver stays as long as it can, because it has the local backups, and perhaps the backup folder. */
+function chooseArchiver(database: Database, bytes: number, situation: Situation): Step<Database> | undefined {
+  const { archiver, primary, hold } = database;
   const staying = [...situation.hosts.values()].filter((host) => canRun(host, database) && !host.isLeaving);
-  const able = bestForBackups(staying).map(({ peer }) => peer);
+  const offSite = bestForBackups(staying);
+  const able = (offSite.length > 0 ? offSite : localArchiversOf(database, bytes, staying)).map(({ peer }) => peer);
   const next = able.find((peer) => peer !== primary) ?? able[0];
-  const isLost = situation.hasLasted('archiver', !able.includes(archiver), archiver === noPeer ? 0 : aloneAfterMs);
+
+  // Its successor needs a base backup, so local backups wait for a restart, unless a restore point waits for them.
+  const patienceMs = offSite.length > 0 || hold !== undefined ? aloneAfterMs : replaceCopyMs;
+  const isLost = situation.hasLasted('archiver', !able.includes(archiver), archiver === noPeer ? 0 : patienceMs);
   return isLost && next !== undefined ? { record: { ...database, archiver: next } } : undefined;
 }

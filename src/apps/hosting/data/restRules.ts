@@ -70,7 +70,8 @@ function needsUpkeep(database: Database, spec: DataSpec, bytes: number, { hosts 
 
   const lacksFiles = present.some((peer) => hosts.get(peer)!.databases[id]?.lineage !== lineage);
   const canAddCopy = able.some((host) => !copies.includes(host.peer) && hasRoomFor(host, bytes));
-  const hasBackups = !spec.isTemporary && bestForBackups(able).length > 0;
+  const hasBackups =
+    !spec.isTemporary && (bestForBackups(able).length > 0 || able.some((host) => host.hasLocalBackups));
   const lacksBackup = hasBackups && !hosts.get(archiver)?.databases[id]?.isSaved;
 
   return lacksRole || lacksFiles || (present.length < copiesWanted && canAddCopy) || lacksBackup;

@@ -45,7 +45,7 @@ function takeOver(database: Database, restore: Restore, situation: Situation): S
   const { self, hosts, wallMs, newId } = situation;
   const holders = database.copies.flatMap((peer) => (isStaying(peer, situation) ? hosts.get(peer)! : []));
 
-  const [successor] = bestForBackups(holders);
+  const [successor] = restore.upgradesTo === undefined ? bestForBackups(holders) : holders;
   if (successor === undefined)
     return { record: withFailedRestore(database, `peer ${restore.peer} stopped, and no other one has the backups`) };
   if (successor.peer !== self.peer) return undefined;

@@ -57,7 +57,7 @@ import {
   startTime,
   stopTime,
 } from './readers/instanceFields.ts';
-import { areApart, isKeepable, readKeep } from './readers/keepField.ts';
+import { areApart, isKeepable, readKeep, readWithoutPoints } from './readers/keepField.ts';
 import { localPortsSchema, readLocalPorts } from './readers/localPortsField.ts';
 import { appNamePattern, readName, readNamed } from './readers/names.ts';
 import { postgresSchema, readExtensions, readSettings, readStore, readVersion } from './readers/postgresFields.ts';
@@ -492,7 +492,14 @@ export const resourceFields = {
     default: healthyTime.print(healthyMsDefault),
     help: `How long new instances must [run without a restart](apps.md#crashes) until a deployment succeeds: ${healthyTime.allowed}.`,
   },
-} satisfies FieldTable<Open<Pick<AppFile, 'copies' | 'priority' | 'sleepAfterMs' | 'healthyMs'>>>;
+  without_points: {
+    read: readWithoutPoints,
+    stored: { withoutPoints: z.array(shortText).max(partsMax).optional() },
+    example: '[web]',
+    default: 'none',
+    help: 'The services whose files the `release` command may change although [no restore point can have them](undo.md#changes-wait-for-their-point).',
+  },
+} satisfies FieldTable<Open<Pick<AppFile, 'copies' | 'priority' | 'sleepAfterMs' | 'healthyMs' | 'withoutPoints'>>>;
 
 /** The settings at the top of `selfman.yaml`. */
 export const appFields: FieldTable<Open<Omit<AppFile, 'services' | 'jobs'>>> = {

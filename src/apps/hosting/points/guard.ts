@@ -2,12 +2,22 @@
 import type { App, Rollout } from '../app.ts';
 
 /**
- * `saving`: the point before all else is due. `beside`: the new release runs beside the old one. `stopping`: the old
+ * `checking`: the old instances serve until a point is possible. `saving`: the point before all else is due. `beside`: the new release runs beside the old one. `stopping`: the old
  * instances with data end. `saving-last`: the point after that is due. `started`: their successors run. After a failure,
  * `undoing`: the restore is due; or `ending` and `keeping`: the failed instances end, and the point after that is due.
  */
 export type GuardStage =
-  'new' | 'saving' | 'beside' | 'stopping' | 'saving-last' | 'started' | 'undoing' | 'ending' | 'keeping' | 'over';
+  | 'new'
+  | 'checking'
+  | 'saving'
+  | 'beside'
+  | 'stopping'
+  | 'saving-last'
+  | 'started'
+  | 'undoing'
+  | 'ending'
+  | 'keeping'
+  | 'over';
 
 export interface Guard {
   readonly stage: GuardStage;
@@ -19,6 +29,9 @@ export interface Guard {
    */
   readonly isExclusive?: true;
   readonly isReady?: true;
+  /** POINT-6: the new release waits for its points, and does not begin without them. `isChecked`: one is possible. */
+  readonly isRequired?: true | undefined;
+  readonly isChecked?: true;
   /** The stage `beside` has been reached. */
   readonly hasBegun?: true;
   /** The services that have no instances in this stage. */
@@ -30,6 +43,8 @@ export interface Guard {
   /** The numbers of its first point, and of the one after `stopping`. */
   readonly point?: number | undefined;
   readonly lastPoint?: number | undefined;
+  /** The data has gone back to `lastPoint`. */
+  readonly isUndone?: true;
   /** After a failure: the services that an earlier one had left ahead. */
   readonly formerlyAhead?: readonly string[];
   /** Sentences for the operator. */
@@ -39,7 +54,7 @@ export interface Guard {
 /** The owner of the stop during the restore of an application. It outlasts an abandoned one (OPS-10). */
 export const restoreStop = 'restore';
 
-/** The start of the reason of an exclusive rollout that has ended before anything of its release ran. */
+/** The start of the reason of a rollout that has ended before anything of its release ran. */
 export const notBegun = 'it was not begun, because ';
 
 function isIn({ rollout }: App, stages: readonly GuardStage[]): boolean {
@@ -53,7 +68,7 @@ export function isHeldBack({ guard }: Rollout): boolean {
 
 /** Whether the phases of the rollout wait. */
 export function isWaitingForPoint(app: App): boolean {
-  return isIn(app, ['new', 'saving', 'stopping', 'saving-last']);
+  return isIn(app, ['new', 'checking', 'saving', 'stopping', 'saving-last']);
 }
 
 /** POINT-2: whether clients, jobs and workers are kept from the application. */
@@ -72,7 +87,7 @@ export function isSettling(app: App): boolean {
 }
 
 export function needsWorkflow(app: App): boolean {
-  return isIn(app, ['saving', 'saving-last', 'undoing', 'keeping']);
+  return isIn(app, ['checking', 'saving', 'saving-last', 'undoing', 'keeping']);
 }
 
 export function withGuard(app: App, change: Partial<Guard>, notes: readonly string[] = []): App {
@@ -82,7 +97,7 @@ export function withGuard(app: App, change: Partial<Guard>, notes: readonly stri
   return { ...app, rollout: { ...app.rollout!, guard: next } };
 }
 
-/** Ends an exclusive rollout whose failure could not be undone. `obstacle` is a clause. */
+/** Ends a rollout whose failure could not be undone. `obstacle` is a clause. */
 export function withoutBeginning(app: App, obstacle: string, wallMs: number): App {
   const ended = withGuard(app, { stage: 'over', stopped: undefined, point: undefined });
 

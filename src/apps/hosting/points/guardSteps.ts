@@ -27,6 +27,7 @@ export function advanceGuard(snapshot: AppSnapshot, readyCount: (service: string
   switch (guard?.stage) {
     case 'new':
       return begin(snapshot);
+    case 'checking':
     case 'saving':
       return mustStartIdle(snapshot) ? withGuard(app, { stopped: undefined }) : app;
     case 'stopping':
@@ -46,13 +47,15 @@ function begin(snapshot: AppSnapshot): App {
   const { services } = releaseOf(app, rollout.to)!;
   const hasCanary =
     rollout.phase === 'first' && services.some((one) => isActiveIn(app, one) && !isOnceIn({ services }, one));
-  if (replacesData(app) && !isUnprepared(rollout) && !hasCanary) return beginStopping(snapshot) ?? app;
+  const stopsFirst = replacesData(app) && !isUnprepared(rollout) && !hasCanary;
+  const { isRequired, isChecked } = rollout.guard!;
+  if (stopsFirst && (isChecked || !isRequired)) return beginStopping(snapshot) ?? app;
 
   // The old release does not start for this moment.
   const idle = releaseOf(app, app.live)!.services.filter(({ name }) =>
     placed.instances.every((one) => one.service !== name),
   );
-  return withGuard(app, { stage: 'saving', stopped: idle.map(({ name }) => name) });
+  return withGuard(app, { stage: stopsFirst ? 'checking' : 'saving', stopped: idle.map(({ name }) => name) });
 }
 
 /** A point is late if a peer fails during it. The old release then serves after all. */

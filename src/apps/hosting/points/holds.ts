@@ -1,7 +1,6 @@
 /** The fields by which the records of volumes and databases take part in restore points. */
 import type { Volume, VolumeState } from '../data/dataRecords.ts';
 import type { Step } from '../data/situation.ts';
-import { pointRoomBytesMin } from './limits.ts';
 
 /**
  * A point that is being taken. POINT-1: in the phase `holding` a primary marks its data, and confirms no later write
@@ -29,7 +28,7 @@ export interface HoldState {
   readonly problem?: string | undefined;
 }
 
-/** A point that a volume keeps. A protected one goes last when a disk fills. */
+/** A point that a volume, or a local backup of a database, keeps. A protected one goes last when a disk fills. */
 export interface KeptPoint {
   readonly id: string;
   readonly isProtected?: true;
@@ -60,8 +59,4 @@ export function endReversal(volume: Volume, { reverted, points }: VolumeState): 
 
 export function pointBytesOf({ figures }: VolumeState): number {
   return Object.values(figures.points ?? {}).reduce((sum, bytes) => sum + bytes, 0);
-}
-
-export function pointShortageAt(freeBytes: number): keyof typeof pointRoomBytesMin | undefined {
-  return (['severe', 'mild'] as const).find((level) => freeBytes < pointRoomBytesMin[level]);
 }

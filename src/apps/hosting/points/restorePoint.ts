@@ -4,13 +4,19 @@ import { type App, type Release, releaseOf } from '../app.ts';
 import { asLastDeployed } from '../removal.ts';
 import type { Data } from '../rollout/leftData.ts';
 import type { PointMark } from './holds.ts';
-import { pastRestoresMax, pointsMax } from './limits.ts';
+import { pastRestoresMax } from './limits.ts';
+
+/** The peer whose local backup has a part. `isOnly`: no other backup has it. */
+export interface LocalPlace {
+  readonly local?: { readonly peer: string; readonly isOnly: boolean } | undefined;
+}
 
 /** `data` is the id of the volume or the database. */
 export type PointPart =
   | { readonly kind: 'folder'; readonly name: string; readonly data: string }
-  | ({ readonly kind: 'database'; readonly name: string; readonly data: string; readonly lineage: string } & PointMark)
-  | { readonly kind: 'store'; readonly name: string; readonly version: number };
+  | ({ readonly kind: 'database'; readonly name: string; readonly data: string; readonly lineage: string } & PointMark &
+      LocalPlace)
+  | ({ readonly kind: 'store'; readonly name: string; readonly version: number } & LocalPlace);
 
 /** Data that a point or a restore leaves out. `reason` is a clause. */
 export interface Uncovered extends Data {
@@ -43,6 +49,10 @@ export interface RestorePoint extends PointData {
   readonly nextRelease?: number | undefined;
   /** It has the former major version of a database. Later releases do not push it out. */
   readonly isBeforeUpgrade?: true;
+  /** Its `nextRelease` only changes settings, or has a release command to run. */
+  readonly precedes?: 'settings' | 'migration' | undefined;
+  /** It goes last when a disk fills, and its loss raises a condition. */
+  readonly isProtected?: true | undefined;
   /** The hourly sweeps since it was taken, and those that have found a part missing. */
   readonly sweeps: number;
   readonly lostSweeps?: number;
@@ -61,6 +71,8 @@ export interface AppPoints {
   /** The oldest first. */
   readonly points: readonly RestorePoint[];
   readonly restores?: readonly PastRestore[] | undefined;
+  /** When the last restores of single parts began, in milliseconds since 1970. */
+  readonly partRestores?: readonly number[] | undefined;
 }
 
 export const noAppPoints: AppPoints = { next: 1, points: [] };
@@ -69,31 +81,9 @@ export function pointNameOf(number: number): string {
   return `p${number}`;
 }
 
-/** Whether it may have writes that a restore has discarded. */
-export function isOnlyCopyPoint({ cause }: Pick<RestorePoint, 'cause'>): boolean {
-  return cause === 'restore' || cause === 'failure';
-}
-
-export function quotaOf(point: Pick<RestorePoint, 'cause' | 'isBeforeUpgrade'>): keyof typeof pointsMax {
-  if (point.cause === 'request') return 'requested';
-  if (point.cause === 'copy') return 'forCopies';
-
-  return isOnlyCopyPoint(point) || point.isBeforeUpgrade ? 'onlyCopy' : 'automatic';
-}
-
 /** Returns the points whose releases the application has, also while it is removed. */
 export function usablePointsOf(app: App | undefined, { points }: AppPoints): readonly RestorePoint[] {
   return points.filter(({ release }) => app && releaseOf(asLastDeployed(app), release.number)?.atMs === release.atMs);
-}
-
-/** Adds a point. The oldest of its kind goes if there are too many, unless it has the id `needed`. */
-export function withPoint(all: AppPoints, point: Omit<RestorePoint, 'number' | 'sweeps'>, needed?: string): AppPoints {
-  const same = all.points.filter((one) => quotaOf(one) === quotaOf(point));
-  const surplusCount = Math.max(0, same.length + 1 - pointsMax[quotaOf(point)]);
-  const surplus = same.filter(({ id }) => id !== needed).slice(0, surplusCount);
-  const kept = all.points.filter((one) => !surplus.includes(one));
-
-  return { ...all, next: all.next + 1, points: [...kept, { ...point, number: all.next, sweeps: 0 }] };
 }
 
 export function withPastRestore(all: AppPoints, restore: PastRestore): AppPoints {

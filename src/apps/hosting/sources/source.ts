@@ -4,6 +4,7 @@ import type { CommitDeployment, PlanOptions } from '../../../management/httpApi/
 export interface Consent {
   readonly mayLeaveData: boolean;
   readonly dropsVariables: boolean;
+  readonly mayLackPoint?: boolean;
 }
 
 /** The deployment of a commit, as its record has it. */

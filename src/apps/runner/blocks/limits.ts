@@ -10,8 +10,6 @@ export const geometry: Geometry = { sectorBytes, extentBytes: 64 * kibibyte, reg
 export const deviceBytes = 8 * mebibyte * mebibyte;
 /** So is this one. It lies above the largest file system, and has room for 1 TiB. */
 export const pointArea: PointArea = { ...geometry, offset: deviceBytes, slotsMax: 2 ** 24 };
-/** The share of the disk of its primary from which the restore points of a volume count as too large. */
-export const pointDiskShareMax = 0.25;
 
 /** The largest request of the kernel, and the largest read or write of a file. */
 export const transferBytesMax = 512 * kibibyte;

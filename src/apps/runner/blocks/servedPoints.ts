@@ -1,7 +1,7 @@
-import { pointShortageAt, type VolumeOrder, type VolumeState } from '../../hosting/index.ts';
+import type { VolumeOrder, VolumeState } from '../../hosting/index.ts';
 import { type Device, PointKeeper, PointLayer, type SparseDevice } from '../../volume/index.ts';
 import type { HostSpace } from './disk/hostSpace.ts';
-import { pointArea, pointDiskShareMax } from './limits.ts';
+import { pointArea } from './limits.ts';
 
 export interface PointsHost {
   readonly space: HostSpace;
@@ -75,18 +75,9 @@ export class ServedPoints {
 
   tick(): void {
     const { freeBytes, totalBytes } = this.#host.space;
-    const isLarge = this.#ordinaryBytes > pointDiskShareMax * totalBytes;
-    if (this.#keeper?.tick(pointShortageAt(freeBytes) ?? (isLarge ? 'mild' : undefined)) === undefined) return;
+    if (this.#keeper?.tick({ freeBytes, totalBytes }) === undefined) return;
 
     this.#host.log('A restore point is removed, because it takes too much of the disk. See selfman points');
-  }
-
-  /** Protected points do not count, because one large one would displace each new point. */
-  get #ordinaryBytes(): number {
-    const bytes = this.#layer?.bytes ?? {};
-    const ordinary = this.#host.order().record.points?.filter(({ isProtected }) => !isProtected) ?? [];
-
-    return ordinary.reduce((sum, { id }) => sum + (bytes[id] ?? 0), 0);
   }
 
   measure(): void {

@@ -86,3 +86,9 @@ export const sampledPagesPerFile = 16;
 export const sampledPagesMax = 2_000;
 /** How often a server looks whether the client of a running statement is still there. */
 export const clientCheckMs = 200;
+
+/** A local backup fetches the log after this many bytes, and a smaller change after this time. */
+export const localFetchBytes = 32 * 1024 * 1024;
+export const localFetchMs = 5 * 60_000;
+/** The longest pause after a failure of a local backup. A restore point may wait for it. */
+export const localRetryMsMax = 4_000;

@@ -2,7 +2,7 @@ import { startOfSegment } from './backup/series.ts';
 import { segmentBytes } from './chains/backupChains.ts';
 import { logCheckpointMs, logReleaseMs } from './limits.ts';
 import type { PostgresServer } from './postgresServer.ts';
-import { archiverPrefix, followedLogBytes, standbyNameOf } from './settings.ts';
+import { archiverPrefix, followedLogBytes, standbyNameOf, textOfPosition } from './settings.ts';
 
 /** The receivers that a primary should have. */
 export interface Followers {
@@ -11,6 +11,8 @@ export interface Followers {
   readonly places: ArchivePlaces;
   /** The segment from which the archiver of the repository would continue after a restart, which loses its spool. */
   readonly savedSegment?: string | undefined;
+  /** From `localPositionOf`. */
+  readonly localPosition?: number | undefined;
 }
 
 /** The places to which the log is backed up. Each has an archiver. */
@@ -31,7 +33,7 @@ const dropSlot = `select pg_drop_replication_slot(slot_name) ${ofSlot}`;
 
 /** Returns the position that all followers have; undefined while one is missing. `end`: the end of the log. */
 export function followedPosition(
-  { standbys, places, savedSegment }: Followers,
+  { standbys, places, savedSegment, localPosition = Number.POSITIVE_INFINITY }: Followers,
   receivers: readonly Receiver[],
   end: number,
 ): number | undefined {
@@ -43,9 +45,9 @@ export function followedPosition(
   const archivers = Number(places.hasFolder) + Number(places.hasRepository);
   const isComplete =
     names.every((one) => ofStandbys.some(({ name }) => name === one)) && ofArchivers.length >= archivers;
-  if (!isComplete) return undefined;
+  if (!isComplete || localPosition === 0) return undefined;
 
-  const received = Math.min(end, ...[...ofStandbys, ...ofArchivers].map(({ flushed }) => flushed!));
+  const received = Math.min(end, localPosition, ...[...ofStandbys, ...ofArchivers].map(({ flushed }) => flushed!));
   if (!places.hasRepository) return received;
 
   // A slot holds the whole segment of its position.
@@ -115,7 +117,7 @@ export class LogRetention {
     }
 
     if (position > held)
-      await this.#server.query(`select pg_replication_slot_advance('${slot}', '${textOf(position)}')`);
+      await this.#server.query(`select pg_replication_slot_advance('${slot}', '${textOfPosition(position)}')`);
     return position >= held;
   }
 
@@ -137,8 +139,4 @@ export class LogRetention {
         this.#isCheckpointing = false;
       });
   }
-}
-
-function textOf(position: number): string {
-  return `${Math.floor(position / 2 ** 32).toString(16)}/${(position % 2 ** 32).toString(16)}`;
 }

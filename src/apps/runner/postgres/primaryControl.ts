@@ -150,7 +150,7 @@ export class PrimaryControl {
     await this.#measure();
 
     const standbys = record.copies.filter((peer) => peer !== record.primary);
-    const followers = { standbys, places, savedSegment: order.savedSegment };
+    const followers = { standbys, places, savedSegment: order.savedSegment, localPosition: order.localPosition };
     await this.#log.step(followedPosition(followers, status.senders, status.position), this.#bytes);
   }
 
@@ -246,7 +246,7 @@ export class PrimaryControl {
       if (peer === record.sync) this.syncSeenMs = seenMs;
     }
 
-    return { standbys, figures: { bytes: this.#bytes, lag } };
+    return { standbys, figures: { bytes: this.#bytes, lag, position } };
   }
 
   /** Commits would wait for the broken connection of a standby that has connected again. */

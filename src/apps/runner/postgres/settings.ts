@@ -149,3 +149,8 @@ export function textOfSettings(settings: Settings): string {
 export function markNameOf(point: string): string {
   return `selfman-${point}`;
 }
+
+/** Returns a position in the log as PostgreSQL writes it. */
+export function textOfPosition(position: number): string {
+  return `${Math.floor(position / 2 ** 32).toString(16)}/${(position % 2 ** 32).toString(16)}`;
+}

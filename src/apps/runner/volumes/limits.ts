@@ -54,3 +54,5 @@ export const sparseBytesMin = 64 * 2 ** 20;
 export const sparseFilesMax = 16;
 /** restic cuts no chunk below this size, so a restore may write that many zeros after each run of data. */
 export const resticChunkBytesMin = 512 * 2 ** 10;
+/** A restore takes databases and stores to this long before the snapshot of a volume, because their clocks may be behind. */
+export const clockMarginMs = 100;

@@ -60,7 +60,8 @@ export class ReplicatedVolume implements ClaimedFolder {
     if (order.record.term !== before.record.term) this.#problem = undefined;
     if (order.isLeaving !== before.isLeaving) this.#alarm.ring();
 
-    const hasNews = (['version', 'scrubEveryMs', 'shortage'] as const).some((field) => order[field] !== before[field]);
+    const fields = ['version', 'scrubEveryMs', 'leastFreeBytes', 'keepsProtected'] as const;
+    const hasNews = fields.some((field) => order[field] !== before[field]);
     if (hasNews) this.#passOrderOn();
     this.#followHold();
   }

@@ -12,6 +12,7 @@ import {
 } from '../folders/index.ts';
 import type { Owner } from '../machine/index.ts';
 import type { VolumeUser } from '../workload/index.ts';
+import { clockMarginMs } from './limits.ts';
 import type { Mount } from './mounts/mount.ts';
 import { VolumeFiles } from './volumeFiles.ts';
 import type { VolumeSpace } from './volumeSpace.ts';
@@ -59,6 +60,7 @@ export class SnapshotSource implements BackupSource {
 
     // A write between the count and the snapshot only costs another backup.
     const writes = this.#countWrites();
+    const wholeMs = Date.now() - clockMarginMs;
     const mount = this.#host.newSnapshot();
 
     try {
@@ -69,7 +71,7 @@ export class SnapshotSource implements BackupSource {
       const files = new VolumeFiles(this.#context, mount);
       const bytes = await files.measure(signal);
       const holeBytes = await this.#measureHoles(files, signal);
-      const saved = await save({ parent: mount.folder.own, bytes, holeBytes, untilMs, isSpread: false });
+      const saved = await save({ parent: mount.folder.own, bytes, holeBytes, wholeMs, untilMs, isSpread: false });
 
       this.#savedWrites = writes;
       return saved;

@@ -1,9 +1,9 @@
 import type { HoldState, Volume, VolumeOrder } from '../../hosting/index.ts';
+import { type PointSpace, surplusOf } from '../../hosting/index.ts';
 import { holdTicksMax, remoteShortageTicks } from '../limits.ts';
 import type { PointLayer } from './pointLayer.ts';
 
-/** The lack of space on the disk of the primary, or on that of any copy. */
-export type Shortage = VolumeOrder['shortage'];
+type DiskSpace = Omit<PointSpace, 'keepsProtected'>;
 
 /** Takes and removes the points of a mounted volume, as its record and the free space demand. */
 export class PointKeeper {
@@ -47,7 +47,7 @@ export class PointKeeper {
   }
 
   /** Returns the id of a point that it has removed for lack of space. */
-  tick(own: Shortage): string | undefined {
+  tick(own: DiskSpace): string | undefined {
     this.#ticks++;
     if (this.#ticks - this.#heldTick > holdTicksMax) this.#end('broken');
     if (this.#layer.isRemoving || this.#layer.reverting !== undefined) return undefined;
@@ -67,16 +67,17 @@ export class PointKeeper {
     return this.#layer.points.filter((id) => id !== hold?.id && !points.some((one) => one.id === id));
   }
 
-  /** POINT-3: the oldest goes first, and a protected one only when writes are about to fail. */
-  #surplusPoint(own: Shortage): string | undefined {
-    const remote = this.#ticks - this.#removedTick > remoteShortageTicks ? this.#order.shortage : undefined;
-    const shortages = [own, remote];
-    if (shortages.every((one) => one === undefined)) return undefined;
-    if (Object.values(this.#layer.bytes).every((bytes) => bytes === 0)) return undefined;
+  /** POINT-3: the oldest goes first. A full standby stops following before a protected point goes. */
+  #surplusPoint(own: DiskSpace): string | undefined {
+    const { record, leastFreeBytes, keepsProtected = false } = this.#order;
+    const { bytes } = this.#layer;
+    const present = record.points?.flatMap((one) => (one.id in bytes ? { ...one, bytes: bytes[one.id]! } : [])) ?? [];
 
-    const present = this.#order.record.points?.filter(({ id }) => this.#layer.points.includes(id)) ?? [];
-    const ordinary = present.find(({ isProtected }) => !isProtected);
-    return (ordinary ?? (shortages.includes('severe') ? present[0] : undefined))?.id;
+    const surplus = surplusOf(present, { ...own, keepsProtected });
+    const isReportCurrent = this.#ticks - this.#removedTick > remoteShortageTicks;
+    if (surplus !== undefined || leastFreeBytes === undefined || !isReportCurrent) return surplus?.id;
+
+    return surplusOf(present, { freeBytes: leastFreeBytes, totalBytes: own.totalBytes, keepsProtected: true })?.id;
   }
 
   #releaseIfDue(): void {

@@ -51,8 +51,17 @@ export interface AppReport {
     /** It has failed, and it is still open what happens to the data. */
     readonly isSettling?: true;
     /** After its failure: the point before it, unless the data is back there, and why the system has not restored that. */
-    readonly choice?: { readonly point: string; readonly obstacle: string | undefined };
+    readonly choice?: {
+      readonly point: string;
+      readonly obstacle: string | undefined;
+      /** The data is back at a later point, after the first steps of the release. */
+      readonly isUndone?: true | undefined;
+    };
+    /** Why nothing of its release has run, such as the lack of a restore point. */
+    readonly refusal?: string;
   };
+  /** The parts that its protected restore points have lost. */
+  readonly lostPoints?: readonly { readonly point: string; readonly part: string; readonly reason: string }[];
   /** By service: a failed release that it keeps running, because that may have changed its volume. */
   readonly ahead?: Readonly<Record<string, number>> | undefined;
   /** The live release crashes, or has broken a path. `migration`: why the release before may no longer fit the data. */

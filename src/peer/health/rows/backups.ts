@@ -1,7 +1,7 @@
 import type { BackupReport } from '../../../management/httpApi/index.ts';
 import { backupGraceMs, secondMs } from '../limits.ts';
 import { type Row, row } from '../row.ts';
-import { timeOf } from '../words.ts';
+import { listed, timeOf } from '../words.ts';
 import { about, dataOf } from './data.ts';
 
 export const backupRows: readonly Row[] = [
@@ -41,6 +41,22 @@ export const backupRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'restore-point-lost/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'RestorePointLost', afterMs: 10 * secondMs },
+    when: 'a [restore point](undo.md#bounds) with discarded writes, or that of a failed release, has lost a part',
+    nextStep: 'Free some space on the disks. `selfman points` names the point, and deleting it ends this condition.',
+    source: 'apps',
+    *find(apps) {
+      for (const { name: app, lostPoints = [] } of apps)
+        for (const [part, lost] of Map.groupBy(lostPoints, (one) => one.part)) {
+          const points = listed(lost.map(({ point }) => point));
+          const name = part.slice(app.length + 1);
+          yield { app, name, cause: `${part} is no longer in ${points}, because ${lost[0]!.reason}` };
+        }
+    },
+  }),
+  row({
     id: 'no-backups',
     severity: 'info',
     when: 'applications have stores, and the policy asks for no backups',
@@ -49,7 +65,7 @@ export const backupRows: readonly Row[] = [
     *find(apps, { status, settings }) {
       const hasStores = apps.some(({ services }) => services.some(({ kind }) => kind === 'store'));
       if (hasStores && status.backups === undefined && settings.backup === undefined)
-        yield { cause: 'The data of the applications has no regular backup' };
+        yield { cause: 'The data of the applications has no regular backup off-site' };
     },
   }),
 ];

@@ -1,7 +1,7 @@
 import { type DataReport, size } from '../../../management/httpApi/index.ts';
 import { fillingVolumeShare, minuteMs, preallocatedBytesMin, secondMs } from '../limits.ts';
 import { type Row, row } from '../row.ts';
-import { counted, listed, percent } from '../words.ts';
+import { listed, percent } from '../words.ts';
 import { about, dataOf } from './data.ts';
 
 export const volumeRows: readonly Row[] = [
@@ -94,19 +94,6 @@ export const volumeRows: readonly Row[] = [
     source: 'apps',
     *find(apps) {
       for (const data of dataOf(apps)) if (data.incident) yield about(data, `may have lost data: ${data.incident}`);
-    },
-  }),
-  row({
-    id: 'restore-point-lost/APP.NAME',
-    severity: 'warning',
-    alert: { name: 'RestorePointLost', afterMs: 10 * secondMs },
-    when: 'a volume has removed a [restore point](undo.md#bounds) that an operation needed, or that had discarded writes',
-    nextStep:
-      'Free some space on the disks of its copies. `selfman points` names the point, and deleting it ends this condition.',
-    source: 'apps',
-    *find(apps) {
-      for (const data of dataOf(apps))
-        if (data.lostPoints) yield about(data, `has lost ${counted(data.lostPoints, 'protected restore point')}`);
     },
   }),
 ];

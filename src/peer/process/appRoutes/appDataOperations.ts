@@ -66,13 +66,21 @@ export const appDataOperations: readonly Operation[] = [
       from: optional('APP.SERVICE'),
       'new-passwords': flag,
       'spare-others': flag,
+      'without-point': flag,
     },
-    auditedInput: ['from'],
+    auditedInput: ['from', 'without-point'],
     summary:
       'Begins to restore a database to a time in ISO 8601, or to the `end` of its backup. `from` takes the backup of another database. With `new-passwords` its roles get the passwords of the replaced one, or none. With `spare-others` a `snapshot` of another database gives a [copy](databases.md#copies). JSON: `restore` has the id of the restore',
     async run(
       { data, longOperations },
-      { at, snapshot, from, 'new-passwords': hasNewPasswords, 'spare-others': sparesOthers },
+      {
+        at,
+        snapshot,
+        from,
+        'new-passwords': hasNewPasswords,
+        'spare-others': sparesOthers,
+        'without-point': mayLackPoint,
+      },
       context,
     ) {
       const timeMs = /^\d{4}-\d\d-\d\dT[\d:.]+(Z|[+-]\d\d:\d\d)$/.test(at) ? Date.parse(at) : Number.NaN;
@@ -87,7 +95,8 @@ export const appDataOperations: readonly Operation[] = [
       const refusal = from === undefined ? undefined : refusalOfApp(context, partsOfDataName(from).app);
       const by = requesterOf(context);
       const begin = () => data.admin.restore(nameOf(context), request, { by });
-      const restore = () => longOperations.points.after('restore', nameOf(context), by, begin).then(summaryOf);
+      const restore = () =>
+        longOperations.points.after('restore', nameOf(context), { by, mayLackPoint }, begin).then(summaryOf);
 
       return refusal ?? waitingResponse(context, restore);
     },
@@ -102,7 +111,7 @@ export const appDataOperations: readonly Operation[] = [
       const begin = () => data.admin.convert(nameOf(context), { by });
 
       return waitingResponse(context, () =>
-        longOperations.points.after('conversion', nameOf(context), by, begin).then(summaryOf),
+        longOperations.points.after('conversion', nameOf(context), { by }, begin).then(summaryOf),
       );
     },
   }),
@@ -111,13 +120,15 @@ export const appDataOperations: readonly Operation[] = [
     route: 'POST /app-data/:name/:service/convert-database',
     action: 'convert {name}.{service} to a managed database',
     isForwardable: true,
+    input: { 'without-point': flag },
+    auditedInput: ['without-point'],
     summary:
       'Converts a container of PostgreSQL to a managed database. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
-    run({ longOperations }, _, context) {
+    run({ longOperations }, { 'without-point': mayLackPoint }, context) {
       const { name, service } = context.req.param();
 
       return workflowLines(context, longOperations, '', (client) =>
-        longOperations.convertDatabase(name!, service!, client),
+        longOperations.convertDatabase(name!, service!, { ...client, mayLackPoint }),
       );
     },
   }),

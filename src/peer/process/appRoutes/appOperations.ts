@@ -101,6 +101,7 @@ export const appOperations: readonly Operation[] = [
       'copy-data': flag,
       'exact-images': flag,
       'stored-images': flag,
+      'without-point': flag,
       'upgrade-postgres': flag,
       'accept-unknown': flag,
       rehearse: flag,
@@ -110,13 +111,14 @@ export const appOperations: readonly Operation[] = [
       'data-from',
       'exact-images',
       'stored-images',
+      'without-point',
       'upgrade-postgres',
       'accept-unknown',
       'rehearse',
     ],
     bodyBytesMax: releaseBytesMax + 1024 * 1024,
     summary:
-      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`, or until the operation that `copy-data` begins has copied that data. `exact-images` ignores what [updates](../operate/updates.md) have decided. `stored-images` takes the last pulled image of a tag whose registry does not answer. `upgrade-postgres` begins an operation in its place if a database gets a later major version, with `accept-unknown` also after a rehearsal that has proved nothing. `rehearse` only begins a rehearsal. The response has lines of JSON (type `DeployLine`)',
+      'Deploys a form with the fields `plan` (JSON), `build`, `files` (a packed `tar` archive) and optionally `values` (JSON: secrets of this release) and `secrets` (JSON: secrets of the application). `expires` makes a [preview](../operate/team.md#previews). With `data-from` a new application stays stopped until `start`, or until the operation that `copy-data` begins has copied that data. `exact-images` ignores what [updates](../operate/updates.md) have decided. `stored-images` takes the last pulled image of a tag whose registry does not answer. `without-point` goes on although its [restore point](undo.md#changes-wait-for-their-point) lacks data. `upgrade-postgres` begins an operation in its place if a database gets a later major version, with `accept-unknown` also after a rehearsal that has proved nothing. `rehearse` only begins a rehearsal. The response has lines of JSON (type `DeployLine`)',
     run(peer, input, context) {
       const { expires, 'data-from': dataFrom, 'with-jobs': runsJobs, 'leave-data': mayLeaveData } = input;
       const preview = { lifeMs: expires && expires * 1_000, dataFrom, runsJobs };
@@ -124,7 +126,7 @@ export const appOperations: readonly Operation[] = [
         dataFrom === undefined ? undefined : refusalOfApp(context, dataFrom, `use --data-from ${dataFrom}`);
       const keepsPriority = tokenOf(context) !== undefined;
       const images = { hasExactImages: input['exact-images'], mayUseStoredImages: input['stored-images'] };
-      const options = { mayLeaveData, preview, keepsPriority, ...images };
+      const options = { mayLeaveData, preview, keepsPriority, mayLackPoint: input['without-point'], ...images };
 
       return (
         refusal ??

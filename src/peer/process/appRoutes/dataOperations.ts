@@ -94,6 +94,47 @@ export const dataOperations: readonly Operation[] = [
     },
   }),
   operation({
+    route: 'POST /local-stores/save',
+    action: 'add the last changes to the local backups of the stores',
+    role: 'operate',
+    keys: 'all',
+    keepsStatus: true,
+    isUnaudited: true,
+    summary:
+      'Adds the last changes to the [local backups](undo.md#local-backups) of the stores, if this peer writes those',
+    run: ({ repository }) =>
+      repository.localStores.saveHere().then(
+        () => reply('The changes are saved.'),
+        ({ message }: Error) => reply(`${message}.`, 503),
+      ),
+  }),
+  operation({
+    route: 'GET /local-stores/keys',
+    action: 'download the keys of {store} from a local backup',
+    role: 'operate',
+    keys: 'all',
+    isAuditedRead: true,
+    input: { store: required('APP.SERVICE'), at: required('MS'), version: required('VERSION') },
+    summary: 'The keys of a store at a version, from a local backup on this peer: their number, and then lines of JSON',
+    async run({ repository }, input, { req }) {
+      const query = { store: input.store, atMs: Number(input.at), version: Number(input.version) };
+      const isValid = /^[\w-]{1,64}\.[\w.-]{1,64}$/.test(query.store) && Number.isFinite(query.atMs + query.version);
+      if (!isValid) return reply('Name a store such as shop.cache, and numbers for the time and the version.', 400);
+
+      const done = new AbortController();
+      try {
+        const keys = await repository.localStores.keysHere(query, AbortSignal.any([req.raw.signal, done.signal]));
+        const stream = Readable.from(keys, { objectMode: false }).once('close', () => done.abort());
+        return new Response(Readable.toWeb(stream) as ReadableStream, {
+          headers: { 'content-type': 'application/octet-stream' },
+        });
+      } catch (error) {
+        done.abort();
+        return reply(`${(error as Error).message}.`, 503);
+      }
+    },
+  }),
+  operation({
     route: 'PUT /records',
     action: 'restore records of the system[, as a check only{check}]',
     role: 'admin',

@@ -23,8 +23,14 @@ export const folderOperations: readonly Operation[] = [
     role: 'operate',
     needsDeployKey: true,
     keys: 'all',
-    input: { at: optional('TIME'), snapshot: optional('ID'), from: optional('APP.SERVICE'), 'spare-others': flag },
-    auditedInput: ['from'],
+    input: {
+      at: optional('TIME'),
+      snapshot: optional('ID'),
+      from: optional('APP.SERVICE'),
+      'spare-others': flag,
+      'without-point': flag,
+    },
+    auditedInput: ['from', 'without-point'],
     summary:
       'Begins to restore a kept folder from its last backup up to a time in ISO 8601. `from` takes the backup of another folder. With `spare-others` a `snapshot` of another folder gives a [copy](databases.md#copies). JSON: `restore` has the id of the restore, and `atMs` the time of the backup',
     async run({ apps, data, longOperations }, input, context) {
@@ -44,8 +50,11 @@ export const folderOperations: readonly Operation[] = [
       const by = requesterOf(context);
 
       return waitingResponse(context, async () => {
-        const begun = await longOperations.points.after('restore', name, by, () =>
-          data.admin.restoreFolder(name, whole, { by }),
+        const begun = await longOperations.points.after(
+          'restore',
+          name,
+          { by, mayLackPoint: input['without-point'] },
+          () => data.admin.restoreFolder(name, whole, { by }),
         );
         if (!begun.ok) return begun;
 

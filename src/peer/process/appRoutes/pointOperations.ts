@@ -5,6 +5,7 @@ import { failure, type Result, success } from '../../../foundation/base/index.ts
 import { unreachable } from '../core/recordStore.ts';
 import {
   changeResponse,
+  flag,
   isAdmin,
   jsonOr,
   type Operation,
@@ -85,10 +86,10 @@ export const pointOperations: readonly Operation[] = [
     route: 'POST /apps/:name/restore-data',
     action:
       'restore {name} with its data[ to the point {point}][ to {at}][ to the end of the release {release}][ as {as}]',
-    input: restoreInput,
-    auditedInput: ['point', 'at', 'release', 'as'],
+    input: { ...restoreInput, 'without-point': flag },
+    auditedInput: ['point', 'at', 'release', 'as', 'without-point'],
     summary:
-      'Restores the release and all data to a `point`, to the time `at`, or to the end of a `release`, which may be `previous`. With `as` a new application gets them. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
+      'Restores the release and all data to a `point`, to the time `at`, or to the end of a `release`, which may be `previous`. With `as` a new application gets them. `without-point` goes on although it cannot be undone. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
     run({ longOperations }, input, context) {
       const wanted = targetOf(input);
       if (!wanted.ok) return changeResponse(wanted);
@@ -97,7 +98,10 @@ export const pointOperations: readonly Operation[] = [
       const name = nameOf(context);
       const begin = (client: Submitter): Promise<Result<string, string>> =>
         as === undefined
-          ? longOperations.restoreApp(name, wanted.value, isAdmin(context), client)
+          ? longOperations.restoreApp(name, wanted.value, isAdmin(context), {
+              ...client,
+              mayLackPoint: input['without-point'],
+            })
           : longOperations.restoreAppAs(name, as, wanted.value, isAdmin(context), client.by);
 
       return (as && refusalOfApp(context, as)) || workflowLines(context, longOperations, '', begin);

@@ -72,12 +72,13 @@ export const sourceOperations: readonly Operation[] = [
     ...codeChange,
     route: 'POST /sources/:name/deploy',
     action: 'deploy the head of [pull request {pull} of ]{name}',
-    input: { pull: wholeNumber, 'leave-data': flag, 'drop-variables': flag },
-    auditedInput: ['pull'],
+    input: { pull: wholeNumber, 'leave-data': flag, 'drop-variables': flag, 'without-point': flag },
+    auditedInput: ['pull', 'without-point'],
     summary:
       'Deploys the head of the branch or of a pull request, also after a failure or a rollback. `GET /sources` shows its progress',
-    async run({ sources }, { pull, 'leave-data': mayLeaveData, 'drop-variables': dropsVariables }, context) {
-      const consent = { mayLeaveData, dropsVariables };
+    async run({ sources }, input, context) {
+      const { pull, 'leave-data': mayLeaveData, 'drop-variables': dropsVariables } = input;
+      const consent = { mayLeaveData, dropsVariables, mayLackPoint: input['without-point'] };
       const refusal = pull === undefined ? undefined : refusalOfApp(context, `${nameOf(context)}-pr-${pull}`);
 
       return refusal ?? changeResponse(await named(context, (name) => sources.admin.redeploy(name, pull, consent)));

@@ -7,6 +7,7 @@ import { locationOf, type RepositoryAccess } from '../../../management/backup/in
 import { type BackupPartReport, neverChanges, type RepositoryReport } from '../../../management/httpApi/index.ts';
 import { LogProgress, type RangeProgress } from '../../../store/state/index.ts';
 import { frameOfChunk } from '../../backupFiles/index.ts';
+import { LocalStores } from '../changeLog/index.ts';
 import { policyMsMax } from '../core/limits.ts';
 import type { MaintenanceTerm, SystemPolicy } from '../records/index.ts';
 import {
@@ -21,7 +22,7 @@ import {
   unfinishedIn,
 } from '../repository/index.ts';
 import type { SavedImage } from '../runtime/index.ts';
-import { RepositoryBackups, type StoreBackups } from '../storeRestore/index.ts';
+import { AllStoreBackups, type StoreBackups } from '../storeRestore/index.ts';
 import type { StoredVideo } from '../video/index.ts';
 import { BackupRounds, type BackupRoundsInit } from './backupRounds.ts';
 import { type PartReport, partStates, readInventory } from './inventory.ts';
@@ -35,6 +36,7 @@ export interface RepositoryServiceInit
   extends SystemRepositoryInit,
     Pick<BackupRoundsInit, 'peer' | 'entry' | 'authority' | 'root' | 'spool' | 'log'> {
   readonly manager: MaintenanceTerm;
+  hasStores(): boolean;
   readonly policy: SystemPolicy;
   storedVideos(): readonly StoredVideo[];
   savedImages(): readonly SavedImage[];
@@ -45,6 +47,7 @@ export class RepositoryService {
   readonly repository: SystemRepository;
   readonly recovery: Recovery;
   readonly storeBackups: StoreBackups;
+  readonly localStores: LocalStores;
   readonly scratch: Scratch;
   readonly #init: RepositoryServiceInit;
   readonly #stopping = new AbortController();
@@ -61,7 +64,8 @@ export class RepositoryService {
     const scratch = new Scratch(join(init.folder, 'scratch'));
     const parts = { ...init, repository: this.repository, scratch, signal: this.#stopping.signal };
     this.scratch = scratch;
-    this.storeBackups = new RepositoryBackups(parts);
+    this.localStores = new LocalStores({ ...parts, folder: join(init.folder, 'local') });
+    this.storeBackups = new AllStoreBackups({ ...parts, local: this.localStores });
     this.recovery = new Recovery(parts);
     this.#rounds = new BackupRounds(parts);
     this.#storedParts = new PartBackups(parts);
@@ -72,17 +76,18 @@ export class RepositoryService {
     this.#stopping.abort();
   }
 
-  /** Reads the record, and begins or ends the recording of changes as that says. Returns whether it was read. */
+  /** Reads the records, and begins or ends the recording of changes as they say. Returns whether they were read. */
   async followRecord(): Promise<boolean> {
     const { spool } = this.#init;
-    const found = await this.repository.read();
-    if (!found.ok || this.#stopping.signal.aborted) return false;
+    const [found, hasReadLocal] = await Promise.all([this.repository.read(), this.localStores.read()]);
+    if (!found.ok || !hasReadLocal || this.#stopping.signal.aborted) return false;
 
     const { dueMs, changes } = found.value ?? {};
-    if (dueMs === undefined || changes === undefined) spool.discard();
-    else spool.start();
+    const uploads = dueMs !== undefined && changes !== undefined;
+    if (uploads || this.localStores.record !== undefined) spool.start();
+    else spool.discard();
 
-    spool.trim(closedVersionOf(changes));
+    spool.trim(Math.min(uploads ? closedVersionOf(changes) : Number.POSITIVE_INFINITY, this.localStores.savedVersion));
     return true;
   }
 
@@ -164,6 +169,8 @@ export class RepositoryService {
 
   async #reconcile(): Promise<void> {
     const { manager, policy, storedVideos, savedImages } = this.#init;
+    await this.localStores.reconcile();
+
     const { order } = this.repository;
     if (order?.dueMs !== undefined)
       this.#storedParts.follow([...storedVideos().map(localVideo), ...savedImages().map(localImage)], order);

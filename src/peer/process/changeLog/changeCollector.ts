@@ -7,7 +7,7 @@ import { type ChangeChunk, LogProgress, logProgress } from '../../../store/state
 import { chunksIn } from '../../backupFiles/index.ts';
 import type { Root } from '../core/root.ts';
 import type { ChangeSpool } from './changeSpool.ts';
-import { collectPauseMs, collectSilentMsMax, collectTries, marksBeforeGap } from './limits.ts';
+import { collectPauseMs, collectSilentMsMax, collectTries, firstCollectPauseMs, marksBeforeGap } from './limits.ts';
 import { markStore } from './storeMark.ts';
 
 export interface CollectorInit {
@@ -43,7 +43,7 @@ export class ChangeCollector {
 
       const mark = await markStore(root);
       for (let tries = 0; tries < collectTries; tries++) {
-        await pause(collectPauseMs, undefined, { signal });
+        await pause(tries === 0 ? firstCollectPauseMs : collectPauseMs, undefined, { signal });
         await this.#askAll(peers, systemId, mark, save);
         if (this.#progress.closedVersion >= mark) return true;
       }

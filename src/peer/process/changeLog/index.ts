@@ -3,5 +3,6 @@
 export { ChangeSpool } from './changeSpool.ts';
 export { ChangeUploads, type ChangeUploadsInit } from './changeUploads.ts';
 export { progressBytesMax } from './limits.ts';
+export { LocalStores } from './localStores.ts';
 export { saveChangesNow } from './saveNow.ts';
 export { markStore } from './storeMark.ts';

@@ -2,10 +2,7 @@ import { pointBytesOf, type Volume, type VolumeState } from '../../../apps/hosti
 import { type DataReport, size } from '../../../management/httpApi/index.ts';
 import type { DataSnapshot } from './dataReports.ts';
 
-type Findings = Pick<
-  DataReport,
-  'fullReason' | 'usage' | 'slowPeers' | 'incident' | 'defect' | 'pointBytes' | 'lostPoints'
->;
+type Findings = Pick<DataReport, 'fullReason' | 'usage' | 'slowPeers' | 'incident' | 'defect' | 'pointBytes'>;
 
 const defectTexts = {
   rejected: 'has a damaged file system',
@@ -13,7 +10,7 @@ const defectTexts = {
 };
 
 /** Returns what the copies of a volume report about space, speed and damage. */
-export function findingsOf({ id, term, primary, copies, points = [] }: Volume, hosts: DataSnapshot['hosts']): Findings {
+export function findingsOf({ id, primary, copies }: Volume, hosts: DataSnapshot['hosts']): Findings {
   const own = hosts.get(primary)?.volumes?.[id];
   const all = copies.map((peer) => ({ peer, ...hosts.get(peer)?.volumes?.[id] }));
 
@@ -21,15 +18,12 @@ export function findingsOf({ id, term, primary, copies, points = [] }: Volume, h
   const damaged = all.find(({ incident }) => incident);
   const defective = all.find(({ defect }) => defect);
 
-  const kept = own?.term === term ? own?.points : undefined;
-  const lost = points.filter((point) => point.isProtected && kept?.includes(point.id) === false);
   const pointBytes = own === undefined ? 0 : pointBytesOf(own);
 
   return {
     ...(own?.isFull && { fullReason: fullReasonOf(own, primary) }),
     ...(own?.figures.usage && { usage: own.figures.usage }),
     ...(pointBytes > 0 && { pointBytes }),
-    ...(lost.length > 0 && { lostPoints: lost.length }),
     ...(slow.length > 0 && { slowPeers: slow.map(({ peer }) => peer) }),
     ...(damaged && { incident: `on ${damaged.peer}, ${damaged.incident}` }),
     ...(defective?.defect && { defect: `the copy on ${defective.peer} ${defectTexts[defective.defect]}` }),

@@ -27,13 +27,15 @@ type Use = readonly [kind: StoredKind, app?: string | undefined];
 
 /** The folders whose entries are of different kinds or applications. */
 const splitFolders =
-  /^(apps(\/(run|releases|video|images(\/(complete|unpacked|layers|builds))?))?|stores(\/replaced)?|repository)$/;
+  /^(apps(\/(run|releases|video|images(\/(complete|unpacked|layers|builds))?))?|stores(\/(replaced|backups))?|repository)$/;
 
 /** The first pattern that matches a path decides. Its group names the owner. */
 const rules: readonly (readonly [RegExp, (name: string, owners: Users) => Use])[] = [
   [/^stores\/\.removed-scratch-of-([^.]+)/, (app) => ['databases', app]],
   [/(^|\/)\.removed-|^stores\/\./, () => ['temporary']],
   [/^(journal|state)$/, () => ['store']],
+  [/^stores\/backups\/([^.]+)/, (app) => ['points', app]],
+  [/^repository\/local$/, () => ['points']],
   [/^stores\/replaced\/\d+\.([^.]+)/, (app) => ['replaced', app]],
   [/^stores\/([^./]+\.[^./]+)\./, useOfCopy],
   [

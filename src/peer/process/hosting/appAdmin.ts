@@ -69,7 +69,7 @@ import {
 } from '../workflows/index.ts';
 import { existing, unknownApp } from './appLifecycle.ts';
 import { unnamedLosses, wouldUndoDomains } from './appSetup.ts';
-import { withNextRelease } from './releaseBasis.ts';
+import { guardOfMigration, hasMigrated, pointRulesOf, withNextRelease } from './releaseBasis.ts';
 
 /** A command of an operator. */
 export interface CommandRequest {
@@ -96,6 +96,8 @@ export interface Deployment {
   readonly mayUpgrade?: boolean | undefined;
   /** It takes the images that were last pulled if their registry does not answer. */
   readonly mayUseStoredImages?: boolean | undefined;
+  /** It goes on although its restore point lacks some data. */
+  readonly mayLackPoint?: boolean | undefined;
   /** The id of its `Turn`. */
   readonly turn?: string | undefined;
 }
@@ -107,6 +109,7 @@ export type SecretChanges = Readonly<Record<string, string | undefined>>;
 interface ReleaseRequest {
   readonly by: string | undefined;
   readonly turn?: string | undefined;
+  readonly mayLackPoint?: boolean | undefined;
   /** It may name new domains. */
   readonly hasDomains: boolean;
   /** A `deployment` has new files, and starts an application that an operator has stopped. */
@@ -135,11 +138,11 @@ export class AppAdmin {
   readonly #store: AppStore;
   readonly #seal: SecretSeal;
   readonly #changed: () => void;
-  readonly #allowsPoints: () => Promise<boolean>;
+  readonly #level: () => Promise<number>;
 
-  /** `changed` makes the peer reconcile the applications at once. `allowsPoints`: all peers know restore points. */
-  constructor(store: AppStore, seal: SecretSeal, changed: () => void, allowsPoints = async () => false) {
-    this.#allowsPoints = allowsPoints;
+  /** `changed` makes the peer reconcile the applications at once. `level` returns the feature level. */
+  constructor(store: AppStore, seal: SecretSeal, changed: () => void, level = async () => 0) {
+    this.#level = level;
     this.#store = store;
     this.#seal = seal;
     this.#changed = changed;
@@ -148,7 +151,7 @@ export class AppAdmin {
   /** Stores the files before the release, so that its instances find them. Returns its number. */
   async deploy(
     name: string,
-    { plan, packed, values = {}, before, by, turn }: Deployment,
+    { plan, packed, values = {}, before, by, turn, mayLackPoint }: Deployment,
   ): Promise<Result<number, string>> {
     const hash = await hashOf(packed);
     if (!hash.ok) return hash;
@@ -186,6 +189,7 @@ export class AppAdmin {
     const request = {
       by,
       turn,
+      mayLackPoint,
       hasDomains: addressesIn(plan).length > 0,
       cause: 'deployment',
       make: contentFor,
@@ -270,7 +274,7 @@ export class AppAdmin {
   async #release(name: string, request: ReleaseRequest): Promise<Result<App | undefined, string>> {
     const { by, turn, hasDomains, cause, prepare = (app) => app, make } = request;
     const isDeployment = cause === 'deployment';
-    const allowsPoints = await this.#allowsPoints();
+    const level = await this.#level();
     let dropped: readonly string[] | undefined;
 
     const onChange = (state: AppState, all: readonly App[]): Update => {
@@ -283,7 +287,8 @@ export class AppAdmin {
       if (problem !== undefined) throw new Error(problem);
 
       const origin = { by, cause, includes: isDeployment ? undefined : unfinishedReleasesOf(app) };
-      const next = withNextRelease({ ...state, app }, { content, origin, allowsPoints }, this.#seal);
+      const points = pointRulesOf(app, level, isDeployment ? !request.mayLackPoint : undefined);
+      const next = withNextRelease({ ...state, app }, { content, origin, ...points }, this.#seal);
       const files = new Set(next.releases.map((release) => release.files));
       dropped = keptReleasesOf(app)
         .map((release) => release.files)
@@ -317,6 +322,7 @@ export class AppAdmin {
     rolledBackBy: string,
     isAdmin: boolean,
   ): Promise<Result<Changed, string>> {
+    const level = await this.#level();
     let effects: Changed = {};
 
     const done = await this.#store.changeInState(name, (state) => {
@@ -337,7 +343,8 @@ export class AppAdmin {
       });
       effects = this.#effectsOf(back, before, state);
 
-      const rollout = { to: back.to, phase, sinceMs: nowMs, beganMs: nowMs, reason: '', rolledBackBy } as const;
+      const guard = phase === 'preparing' ? guardOfMigration(before, level) : undefined;
+      const rollout = { to: back.to, phase, sinceMs: nowMs, beganMs: nowMs, reason: '', rolledBackBy, guard } as const;
       const reason = `${rolledBackBy} rolled back to v${target.number}`;
 
       return {
@@ -421,7 +428,12 @@ export class AppAdmin {
       if (!changed.ok) throw new Error(changed.error);
       if (changed.value === current) return undefined;
 
-      const content = { ...current, ...changed.value, changedSecrets: undefined, isPrepared: current.wasLive };
+      const content = {
+        ...current,
+        ...changed.value,
+        changedSecrets: undefined,
+        isPrepared: hasMigrated(app, current),
+      };
       const problem = addressProblem(name, content, all, 'Choose another domain');
       if (problem !== undefined) throw new Error(problem);
 
@@ -505,7 +517,7 @@ export class AppAdmin {
       const secrets = secretsForCopy(current, app.secrets);
       changedSecrets = differingSecrets(current.secrets, secrets, this.#seal);
 
-      return { ...same, changedSecrets, secrets: { ...secrets, ...variables } };
+      return { ...same, changedSecrets, secrets: { ...secrets, ...variables }, isPrepared: hasMigrated(app, current) };
     };
 
     let last!: Release;

@@ -27,6 +27,7 @@ import {
   modelOf,
   needOf,
   noPlacements,
+  notBegun,
   type PlacedApp,
   pointNameOf,
   type Release,
@@ -48,6 +49,7 @@ import {
 import { kindOf, publicPortsOf } from '../../../apps/hosting/service/index.ts';
 import type { AppReport, DataReport } from '../../../management/httpApi/index.ts';
 import { storePrefixOf } from '../../../store/records/index.ts';
+import type { LostPoint } from './lostPoints.ts';
 
 /** The records and figures from which the reports are made. */
 export interface Known {
@@ -56,6 +58,7 @@ export interface Known {
   readonly hosts: readonly Host[];
   readonly figures: readonly ServiceFigures[];
   readonly data?: readonly DataReport[];
+  readonly lostPoints?: ReadonlyMap<string, readonly LostPoint[]>;
 }
 
 function regressionIn(app: App, hosts: readonly Host[]): Pick<AppReport, 'regression'> | undefined {
@@ -64,7 +67,7 @@ function regressionIn(app: App, hosts: readonly Host[]): Pick<AppReport, 'regres
   return found && { regression: { problem: found.problem, migration: migrationIn(app, found) } };
 }
 
-export function appReports({ apps, placements, hosts, figures, data = [] }: Known): readonly AppReport[] {
+export function appReports({ apps, placements, hosts, figures, data = [], lostPoints }: Known): readonly AppReport[] {
   const recipients = recipientsOf(apps);
   const roomReport = roomReporter(
     apps.map((app) => ({ app, placed: placements.get(app.name) ?? noPlacements })),
@@ -72,7 +75,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
   );
 
   return apps.map((app) => {
-    const { name, isStopped, live, rollout, releases, secrets } = app;
+    const { name, isStopped, live, releases, secrets } = app;
     const release = releaseOf(app, baseOf(app)) ?? releases.at(-1);
     const placed = placements.get(name) ?? noPlacements;
     const statuses = jobStatusesOf(app, placed);
@@ -89,7 +92,7 @@ export function appReports({ apps, placements, hosts, figures, data = [] }: Know
       sleep: app.sleep?.phase === 'closing' ? undefined : app.sleep?.phase,
       release: live,
       deployedAtMs: release?.atMs ?? 0,
-      ...(rollout !== null && { rollout: rolloutReport(app, rollout) }),
+      ...pointsReport(app, lostPoints?.get(name) ?? []),
       ...(app.ahead && { ahead: app.ahead }),
       ...regressionIn(app, hosts),
       releases: releases.map(releaseReport),
@@ -139,10 +142,24 @@ function roomReporter(all: readonly PlacedApp[], hosts: readonly Host[]) {
   };
 }
 
-function rolloutReport(app: App, rollout: Rollout): NonNullable<AppReport['rollout']> {
+/** A part on an absent peer, or one that an operator has deleted, needs no condition of its own. */
+function pointsReport(app: App, lost: readonly LostPoint[]): Pick<AppReport, 'rollout' | 'lostPoints'> {
+  const lostPoints = lost.flatMap(({ number, isProtected, parts }) =>
+    parts.flatMap(({ name, reason, isAway, isIntended }) =>
+      isProtected && !isAway && !isIntended ? { point: pointNameOf(number), part: name, reason } : [],
+    ),
+  );
+
+  return {
+    ...(app.rollout !== null && { rollout: rolloutReport(app, app.rollout, lost) }),
+    ...(lostPoints.length > 0 && { lostPoints }),
+  };
+}
+
+function rolloutReport(app: App, rollout: Rollout, lost: readonly LostPoint[]): NonNullable<AppReport['rollout']> {
   const { to, phase, rolledBackBy, includes, reason, undone, guard } = rollout;
   const hasFailed = phase === 'failing' || (phase === 'back' && guard?.stage === 'over');
-  const hasChoice = hasFailed && guard?.point !== undefined;
+  const hasChoice = hasFailed && guard?.point !== undefined && lost.every(({ number }) => number !== guard.point);
 
   return {
     to,
@@ -160,7 +177,10 @@ function rolloutReport(app: App, rollout: Rollout): NonNullable<AppReport['rollo
     ...(guard?.isExclusive && { isUpdate: true }),
     ...(isHeldBack(rollout) && { awaitsPoint: true }),
     ...(isSettling(app) && { isSettling: true }),
-    ...(hasChoice && { choice: { point: pointNameOf(guard.point!), obstacle: guard.obstacle } }),
+    ...(hasChoice && {
+      choice: { point: pointNameOf(guard.point!), obstacle: guard.obstacle, isUndone: guard.isUndone },
+    }),
+    ...(reason.startsWith(notBegun) && { refusal: reason.slice(notBegun.length) }),
   };
 }
 

@@ -50,6 +50,7 @@ import { AppSessions } from './appSessions.ts';
 import { setupOf, withFormerDomains } from './appSetup.ts';
 import { DomainAdmin } from './domainAdmin.ts';
 import { withImages } from './imagePinning.ts';
+import { readLostPoints } from './lostPoints.ts';
 import { OrphanedFiles } from './orphanedFiles.ts';
 import { type Completion, completePlan, withKeptPriority } from './planCompletion.ts';
 import { buildRelease } from './releaseBuild.ts';
@@ -117,12 +118,7 @@ export class HostedApps {
     this.#root = root;
     this.#store = new AppStore(root.records, async () => (await root.state()).view);
     const onChange = (): void => root.send(root.apps.reconcile);
-    this.admin = new AppAdmin(
-      this.#store,
-      seal,
-      onChange,
-      async () => (await root.state()).versions.level >= levelFor.restorePoints,
-    );
+    this.admin = new AppAdmin(this.#store, seal, onChange, async () => (await root.state()).versions.level);
     this.sessions = new AppSessions(root.records);
     this.lifecycle = new AppLifecycle(this.#store, onChange, (stores) => removeRestoreFences(root.bridge, stores));
     this.removal = new AppRemoval({
@@ -200,7 +196,12 @@ export class HostedApps {
     if (apps === undefined || placements === undefined || hosts === undefined || !data.ok) return failure(unreachable);
 
     const present = apps.filter((app) => removalOf(app) === undefined);
-    return success(appReports({ apps: present, placements, hosts, figures, data: data.value }));
+    const lostPoints = await readLostPoints(this.#root, present);
+    if (!lostPoints.ok) return lostPoints;
+
+    return success(
+      appReports({ apps: present, placements, hosts, figures, data: data.value, lostPoints: lostPoints.value }),
+    );
   }
 
   async setupOf(name: string, baseDomain: string | undefined): Promise<Result<AppSetup, string>> {

@@ -2,7 +2,10 @@ import {
   type App,
   asLastDeployed,
   dataNameOf,
+  type Guard,
   hasEnded,
+  isRollingOut,
+  isUnprepared,
   needsGuard,
   noAppPoints,
   type Release,
@@ -15,6 +18,7 @@ import {
   withRelease,
   withUnchanged,
 } from '../../../apps/hosting/index.ts';
+import { levelFor } from '../../../foundation/base/index.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import type { AppState } from '../workflows/index.ts';
 
@@ -32,18 +36,21 @@ export interface NextRelease {
   readonly origin: Parameters<typeof withRelease>[3];
   /** All peers know restore points. */
   readonly allowsPoints: boolean;
+  /** POINT-6: it must not begin without its point. */
+  readonly requiresPoint?: boolean | undefined;
 }
 
 /** Returns the application with a new release, whose rollout begins. */
 export function withNextRelease(
   state: AppState & { readonly app: App },
-  { content, origin, allowsPoints }: NextRelease,
+  { content, origin, allowsPoints, requiresPoint }: NextRelease,
   seal: SecretSeal,
 ): App {
   const { app, placed } = state;
   const services = withUnchanged(content, releaseOf(app, app.live), (a, b) => seal.isSame(a, b));
   const running = placed.runs.filter((run) => !hasEnded(run)).map((run) => run.release);
-  const { releases, guard, needed } = releaseBasisOf(app, state, allowsPoints);
+  const { releases, guard: usual, needed } = releaseBasisOf(app, state, allowsPoints);
+  const guard = usual && { ...usual, isRequired: requiresPoint || undefined };
   const kept = [...running, ...needed, ...releasesWithServers(state)];
 
   return withRelease({ ...app, releases }, { ...content, services }, Date.now(), { guard, ...origin }, kept);
@@ -69,7 +76,8 @@ export function releaseBasisOf(
   allowsPoints: boolean,
 ): ReleaseBasis {
   const needed = releasesOfPoints(usablePointsOf(app, points));
-  const unsaved = app.rollout?.guard?.stage === 'saving' ? app.rollout.guard.former : undefined;
+  const { guard } = app.rollout ?? {};
+  const unsaved = guard?.hasBegun ? undefined : guard?.former;
   if (unsaved !== undefined && removalOf(app) === undefined) return afterRemoval(app.releases, needed, unsaved);
 
   const former = asLastDeployed(app);
@@ -92,4 +100,28 @@ function afterRemoval(
   const ofFormer = [former.live, ...Object.values(former.ahead ?? {})];
 
   return { releases, needed: [...needed, ...ofFormer], guard: { stage: 'saving', former } };
+}
+
+/** `wantsPoint`: the choice for a deployment. A change of settings needs one only for the deployment that it continues. */
+export function pointRulesOf(
+  app: App,
+  level: number,
+  wantsPoint: boolean | undefined,
+): Pick<NextRelease, 'allowsPoints' | 'requiresPoint'> {
+  const continuesRequired = isRollingOut(app) && app.rollout!.guard?.isRequired === true;
+
+  return {
+    allowsPoints: level >= levelFor.restorePoints,
+    requiresPoint: level >= levelFor.requiredPoints && (wantsPoint ?? continuesRequired),
+  };
+}
+
+/** Returns the guard of a rollback to a release whose release command has yet to run. */
+export function guardOfMigration(app: App, level: number): Guard | undefined {
+  return level >= levelFor.requiredPoints && needsGuard(app) ? { stage: 'new', isRequired: true } : undefined;
+}
+
+/** Whether the release command of a release has succeeded, so that a change of its settings need not run it. */
+export function hasMigrated(app: App, { number }: Release): boolean {
+  return !(isRollingOut(app) && app.rollout!.to === number && isUnprepared(app.rollout!));
 }

@@ -50,6 +50,8 @@ async function takePoint(parts: DataCopyParts, { input, by, signal, say }: Run):
     say,
     mayWait: () => true,
   });
+  if (!planned.ok) await say(`Taking the last backups of ${input.from}, because ${planned.error}.`);
+
   return { plan: planned.ok ? planned.value : undefined };
 }
 

@@ -9,6 +9,7 @@ import {
   type UpgradeReport,
 } from '../../../management/httpApi/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
+import type { LocalStores } from '../changeLog/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import { type RecordTransaction, unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
@@ -17,6 +18,7 @@ import type { HostedData } from '../data/index.ts';
 import type { HostedApps } from '../hosting/index.ts';
 import {
   appRestore,
+  type Changer,
   GuardWork,
   pointSweepMs,
   RestorePoints,
@@ -70,15 +72,14 @@ export interface LongOperationsInit {
   readonly data: HostedData;
   readonly seal: SecretSeal;
   readonly backups: StoreBackups;
+  readonly localStores: LocalStores;
   readonly runner: ConversionRunner | undefined;
   readonly recovery: Omit<RecoveryHost, 'root' | 'seal' | 'apps' | 'data'>;
   readonly updates: UpdateHost & { settings(): Settings };
 }
 
-/** The client of a request that begins a workflow. `by`: the requester. */
-export interface Submitter extends Omit<Waiter, 'mayWait'> {
-  readonly by: string;
-}
+/** The client of a request that begins a workflow. */
+export interface Submitter extends Omit<Waiter, 'mayWait'>, Changer {}
 
 type Begun = Promise<Result<string, string>>;
 
@@ -86,7 +87,7 @@ const { apps, data, endedWorkflows, pendingChanges, placements, repository, upgr
 
 /** All workflows. The generic test takes each of them through its faults. */
 function definitionsOf(init: LongOperationsInit, ofUpdates: UpdateParts, points: () => RestorePoints) {
-  const { root, apps: hosted, seal, backups, runner, recovery } = init;
+  const { root, apps: hosted, seal, runner, recovery } = init;
   const { changed } = ofUpdates;
   const { admin } = init.data;
   const ofStores = storePartsOf(init);
@@ -97,16 +98,16 @@ function definitionsOf(init: LongOperationsInit, ofUpdates: UpdateParts, points:
     databaseConversion: databaseConversion({ records: root.records, seal, runner }),
     dataCopy: dataCopy({ ...ofStores, data: admin, points }),
     recovery: totalRecovery({ ...recovery, root, seal, apps: hosted, data: admin }),
-    restorePoint: restorePoint({ backups, changed }),
-    appRestore: appRestore({ ...ofStores, data: admin, changed }),
+    restorePoint: restorePoint({ ...ofStores, changed }),
+    appRestore: appRestore({ ...ofStores, data: admin, seal, changed }),
     rehearsal: rehearsal(ofUpdates),
     update: update(ofUpdates),
     databaseUpgrade: databaseUpgrade(ofUpdates),
   };
 }
 
-function storePartsOf({ root, apps: hosted, backups }: LongOperationsInit) {
-  return { bridge: root.bridge, apps: hosted, backups, lacksPeer: () => lacksPeer(root) };
+function storePartsOf({ root, apps: hosted, backups, localStores }: LongOperationsInit) {
+  return { root, bridge: root.bridge, apps: hosted, backups, localStores, lacksPeer: () => lacksPeer(root) };
 }
 
 async function lacksPeer(root: Root): Promise<boolean> {
@@ -133,7 +134,12 @@ export class LongOperations {
     this.workflows = new Workflows({ peer, root, all: Object.values(this.#definitions), changed });
 
     const ofPoints = { root, workflows: this.workflows, definitions: this.#definitions };
-    this.points = new RestorePoints({ ...ofPoints, listBackups: () => init.data.admin.listBackups(), changed });
+    this.points = new RestorePoints({
+      ...ofPoints,
+      seal: init.seal,
+      listBackups: () => init.data.admin.listBackups(),
+      changed,
+    });
     this.guardWork = new GuardWork({ ...ofPoints, lacksPeer: () => lacksPeer(root) });
     this.updates = new UpdateAdmin({ ...ofPoints, parts, settings: init.updates.settings });
   }
@@ -142,7 +148,7 @@ export class LongOperations {
   start(manager: Pick<MaintenanceTerm, 'acquire'>): void {
     const sweep = async (): Promise<void> => {
       const fenced = await manager.acquire();
-      if (fenced !== undefined) await sweepPoints(fenced);
+      if (fenced !== undefined) await sweepPoints(fenced, this.#init.root);
     };
 
     this.workflows.start();
@@ -155,13 +161,14 @@ export class LongOperations {
   }
 
   takePoint(app: string, note: string | undefined, { by, ...client }: Submitter): Begun {
-    const begin = (): Begun => this.points.take({ app, cause: 'request', title: note ?? 'on request' }, by);
+    const begin = (): Begun =>
+      this.points.take({ app, cause: 'request', title: note ?? 'on request', awaits: 'all' }, by);
 
     return whenFree(begin, { ...client, mayWait: () => true });
   }
 
-  restoreApp(app: string, target: RestoreTarget, isAdmin: boolean, { by, ...client }: Submitter): Begun {
-    const begin = (): Begun => this.points.restore(app, target, by, isAdmin);
+  restoreApp(app: string, target: RestoreTarget, isAdmin: boolean, client: Submitter): Begun {
+    const begin = (): Begun => this.points.restore(app, target, client, isAdmin);
 
     return whenFree(begin, { ...client, mayWait: (waitedMs) => waitedMs < restoreWaitMsMax });
   }
@@ -175,11 +182,12 @@ export class LongOperations {
     return begun.ok ? begun : failure(`${begun.error}. If ${to} gets no data, remove it: selfman apps remove ${to}`);
   }
 
-  restoreStore({ store, atMs, target }: RestoreRequest, { by, ...client }: Submitter): Begun {
+  restoreStore({ store, atMs, target }: RestoreRequest, client: Submitter): Begun {
+    const { by } = client;
     const { storeRestore: whole, componentRestore: one } = this.#definitions;
     const begin = (): Begun =>
       'store' in target
-        ? this.points.after('restore', target.store, by, () =>
+        ? this.points.after('restore', target.store, client, () =>
             this.workflows.begin(whole, { from: store, to: target.store, atMs }, by),
           )
         : this.workflows.begin(one, { store, ...target, atMs }, by);
@@ -192,7 +200,7 @@ export class LongOperations {
     return whenFree(begin, { ...client, mayWait: (waitedMs) => waitedMs < restoreWaitMsMax || isStopped() });
   }
 
-  convertDatabase(app: string, service: string, { by, ...client }: Submitter): Begun {
+  convertDatabase(app: string, service: string, client: Submitter): Begun {
     const begin = async (): Begun => {
       const read = await this.#init.root.records.transact(async (tx) => {
         const problem = waitProblemOf(await readAppState(tx, app), 'data');
@@ -202,8 +210,8 @@ export class LongOperations {
       if (!source.ok) return source;
 
       const input = { app, service, folder: source.value.folder.name };
-      const convert = (): Begun => this.workflows.begin(this.#definitions.databaseConversion, input, by);
-      return this.points.after('conversion', dataNameOf(app, service), by, convert);
+      const convert = (): Begun => this.workflows.begin(this.#definitions.databaseConversion, input, client.by);
+      return this.points.after('conversion', dataNameOf(app, service), client, convert);
     };
 
     return whenFree(begin, { ...client, mayWait: () => true });

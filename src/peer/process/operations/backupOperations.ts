@@ -108,8 +108,9 @@ export const backupOperations: readonly Operation[] = [
       at: required('TIME'),
       component: optional('TYPE/NAME'),
       as: optional('NAME'),
+      'without-point': flag,
     },
-    auditedInput: ['store', 'at', 'as'],
+    auditedInput: ['store', 'at', 'as', 'without-point'],
     summary:
       '[Restores a store](../operate/backup.md#restore-a-redis-store), or one component in it, to a time. It goes on if the client leaves. The response has lines of JSON (type `DeployLine`)',
     run({ longOperations }, query, context) {
@@ -117,7 +118,7 @@ export const backupOperations: readonly Operation[] = [
       if (!request.ok) return reply(request.error, 400);
 
       return workflowLines(context, longOperations, 'Nothing was restored: ', (client) =>
-        longOperations.restoreStore(request.value, client),
+        longOperations.restoreStore(request.value, { ...client, mayLackPoint: query['without-point'] }),
       );
     },
   }),

@@ -1,7 +1,10 @@
 import {
   type App,
+  isAmong,
   type PointPart,
   pointNameOf,
+  quotaProblemOf,
+  type Release,
   releaseOf,
   restoreStop,
   stopsOf,
@@ -14,8 +17,10 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 import { withTimeLimit } from '../core/timeLimit.ts';
 import { existing } from '../hosting/index.ts';
+import { withNewestDatabasePasswords } from '../secrets/index.ts';
 import { incompleteStopOf, noteUnfinished, StoreRestore, type StoreRestoreParts } from '../storeRestore/index.ts';
 import {
   type AppState,
@@ -29,12 +34,13 @@ import {
 import { whenAtRest } from './appRest.ts';
 import { breakMsMax, slowRepositoryMs } from './limits.ts';
 import { addPoint, endHolds, endRestore, pointsIn } from './pointRecords.ts';
-import { PointTaker, type TakenPoint } from './pointTaker.ts';
-import { namesText, restoreCommandOf } from './pointTexts.ts';
+import type { Gaps } from './pointSurvey.ts';
+import { PointTaker, type PointTakerParts, type TakenPoint } from './pointTaker.ts';
+import { missedText, namesText, restoreCommandOf, withoutPointAdvice } from './pointTexts.ts';
 import type { PlannedPart, RestorePlan } from './restorePlan.ts';
 import { type SetPart, StagedPart, type StagingParts } from './stagedParts.ts';
 
-export type AppRestoreParts = StoreRestoreParts & StagingParts;
+export type AppRestoreParts = StoreRestoreParts & StagingParts & PointTakerParts & { readonly seal: SecretSeal };
 
 export interface AppRestoreInput {
   readonly app: string;
@@ -43,6 +49,8 @@ export interface AppRestoreInput {
   readonly failed?: number | undefined;
   /** Why that is impossible. */
   readonly problem?: string;
+  /** It goes on although the point that would undo it lacks some data. */
+  readonly mayLackPoint?: boolean | undefined;
 }
 
 interface State {
@@ -52,6 +60,8 @@ interface State {
   /** The number of the point that undoes it. */
   readonly undo: number | undefined;
   readonly former: Pick<App, 'live' | 'ahead' | 'rollout'>;
+  /** Those of the restored release, before it got the newest passwords of its databases. */
+  readonly formerSecrets: Release['secrets'];
 }
 
 type Run = RunContext<AppRestoreInput, State>;
@@ -71,12 +81,12 @@ export function appRestore(parts: AppRestoreParts): Workflow<AppRestoreInput, St
     describe: ({ app }) => ({ app, title: `the restore of ${app}` }),
     admit: async (_, state, input) => admissionProblemOf(state, input),
     steps: [
-      { text: 'reads the backups', run: (context) => work.read(context), undo: keepFailedData },
+      { text: 'reads the backups', run: (context) => work.read(context), undo: giveUp },
       { text: 'stops the application', commit: stopApp, undo: startApp },
       {
         text: 'saves the present state',
         run: (context) => work.save(context),
-        commit: switchRelease,
+        commit: (tx, context) => switchRelease(tx, context, parts.seal),
         undo: switchBack,
       },
       { text: 'prepares the data', run: (context) => work.prepare(context) },
@@ -85,14 +95,17 @@ export function appRestore(parts: AppRestoreParts): Workflow<AppRestoreInput, St
   };
 }
 
-function admissionProblemOf(state: AppState, { plan, failed }: AppRestoreInput): string | undefined {
+function admissionProblemOf(state: AppState, { plan, failed, mayLackPoint }: AppRestoreInput): string | undefined {
   const { app } = state;
   if (failed !== undefined)
     return isUndoing(app, failed) && state.workflows.length === 0 ? undefined : 'its rollout does not wait for it';
 
   const hasPoint = plan.point === undefined || pointsIn(state).points.some(({ id }) => id === plan.point!.id);
   const isValid = app !== undefined && releaseOf(app, plan.release) !== undefined && hasPoint;
-  return waitProblemOf(state, 'data') ?? (isValid ? undefined : `${state.name} was changed meanwhile. Try again`);
+  const problem =
+    waitProblemOf(state, 'data') ?? (isValid ? undefined : `${state.name} was changed meanwhile. Try again`);
+
+  return problem ?? (mayLackPoint ? undefined : quotaProblemOf(state.name, pointsIn(state), 'restore'));
 }
 
 function isUndoing(app: App | undefined, failed: number | undefined): app is App {
@@ -108,13 +121,13 @@ class AppRestore {
     this.#parts = parts;
   }
 
-  /** A repository that hangs must show before the application stops. */
+  /** A repository that hangs, and data that can get no point, must show before the application stops. */
   async read(context: Run): Promise<void> {
     const { problem, plan, failed } = context.input;
     if (problem !== undefined) throw new Error(problem);
 
     const needsBackups = plan.parts.some(
-      (part) => part.kind === 'database' || (part.kind === 'folder' && part.snapshot),
+      (part) => (part.kind === 'database' && !part.isLocal) || (part.kind === 'folder' && part.snapshot),
     );
     const listed = needsBackups && failed === undefined ? this.#parts.data.listBackups() : undefined;
     const read = Promise.all([listed, this.#fetchStores(context)]);
@@ -124,6 +137,9 @@ class AppRestore {
         'Still reading from the repository. If this lasts, check whether its bucket or server answers.',
       );
     await read;
+
+    const request = pointRequestOf(context.input);
+    if (request.awaits.length > 0) requireWhole(await new PointTaker(this.#parts, request, context).check(), request);
   }
 
   async save(context: Run): Promise<Partial<State>> {
@@ -131,18 +147,22 @@ class AppRestore {
     const unused = storesIn(input).map((part) => this.#storeOf(part, context).whenUnused(contextFor(part, context)));
     await Promise.all([whenAtRest(this.#parts.apps, context), ...unused]);
 
-    const others = input.plan.parts.map(({ kind, name }) => ({ kind, name }));
-    const request = { app: input.app, others, isPatient: input.failed === undefined };
-    return { taken: await new PointTaker(this.#parts, request, context).take() };
+    const request = pointRequestOf(input);
+    const taken = await new PointTaker(this.#parts, request, context).take();
+    requireWhole(taken, request);
+
+    return { taken };
   }
 
-  /** A new owner must have the keys before anything is replaced. */
+  /** A new owner must have the keys before anything is replaced. The volumes may have changed during the download. */
   async prepare(context: Run): Promise<void> {
-    const sets = this.#setsOf(context).map((set) => set.prepare());
+    const sets = this.#setsOf(context);
+    await Promise.all([this.#fetchStores(context), this.#saveStores(context), ...sets.map((set) => set.prepare())]);
 
-    await Promise.all([this.#fetchStores(context), this.#saveStores(context), ...sets]);
+    await Promise.all(sets.filter(({ isReversal }) => isReversal).map((set) => set.prepare()));
   }
 
+  /** Volumes come first, because all other parts are ready, and can no longer be lost to a full disk. */
   async replace(context: Run): Promise<void> {
     const replaceStores = async (): Promise<void> => {
       for (const part of storesIn(context.input)) {
@@ -151,22 +171,25 @@ class AppRestore {
       }
     };
 
-    await Promise.all([replaceStores(), ...this.#setsOf(context).map((set) => set.replace())]);
+    const sets = this.#setsOf(context);
+    await Promise.all(sets.filter(({ isReversal }) => isReversal).map((set) => set.replace()));
+    await Promise.all([replaceStores(), ...sets.filter(({ isReversal }) => !isReversal).map((set) => set.replace())]);
   }
 
   async #fetchStores(context: Run): Promise<void> {
     for (const part of storesIn(context.input)) await this.#storeOf(part, context).fetch(contextFor(part, context));
   }
 
-  /** BACKUP-13: the point that undoes the restore needs the last changes of the stores in the repository. */
+  /** BACKUP-13: without a local backup, the point that undoes the restore needs the last changes in the repository. */
   async #saveStores({ input, state, signal, say }: Run): Promise<void> {
-    const stores = storesIn(input).filter(({ name }) => state.taken!.parts.some((part) => part.name === name));
+    const unsaved = state.taken!.parts.filter((part) => part.kind === 'store' && part.local === undefined);
+    const stores = storesIn(input).filter((store) => isAmong(unsaved, store));
     if (stores.length === 0) return;
 
     try {
       await this.#parts.backups.saveNow(signal);
     } catch (error) {
-      signal.throwIfAborted();
+      if (signal.aborted || pointRequestOf(input).awaits.length > 0) throw error;
       await say(`Warning: the restore of ${namesText(stores)} may have no undo: ${(error as Error).message}`);
     }
   }
@@ -193,10 +216,25 @@ function storesIn({ plan }: AppRestoreInput): readonly StorePart[] {
   return plan.parts.filter((part) => part.kind === 'store');
 }
 
+/** POINT-6: an automatic undo discards only what the failed release has written. */
+function pointRequestOf({ app, plan, failed, mayLackPoint }: AppRestoreInput) {
+  const others = plan.parts.map(({ kind, name }) => ({ kind, name }));
+  const present = others.filter((part) => !isAmong(plan.lost ?? [], part));
+
+  return { app, others, awaits: mayLackPoint || failed !== undefined ? [] : present.map(({ name }) => name) };
+}
+
+function requireWhole({ missed }: Gaps, { awaits }: { readonly awaits: readonly string[] }): void {
+  const lacking = missed.find(({ name }) => awaits.includes(name));
+
+  if (lacking !== undefined)
+    throw new Error(`it could not be undone, because ${missedText(lacking)}. ${withoutPointAdvice}`);
+}
+
 function contextFor({ name, atMs, version }: StorePart, context: Run): Parameters<StoreRestore['replace']>[0] {
   const save = (): Promise<void> => context.save({});
 
-  return { ...context, input: { from: name, to: name, atMs, version }, state: {}, save };
+  return { ...context, input: { from: name, to: name, atMs, version, prefersLocal: true }, state: {}, save };
 }
 
 /** Whether no transaction has begun between the marks of two points. No client was connected at the first one. */
@@ -207,8 +245,10 @@ function isUnchanged(part: SetPart, present: readonly PointPart[]): boolean {
   return now.lineage === part.mark?.lineage && now.xid === part.mark.xid + 1;
 }
 
-/** POINT-4: the data of the failed release stays, and so do its images. */
-async function keepFailedData(tx: RecordTransaction, { input }: Commit): Promise<void> {
+/** POINT-4: the data of a failed release stays, and so do its images. */
+async function giveUp(tx: RecordTransaction, { input, state }: Commit): Promise<void> {
+  await endRestore(tx, input.app, { undo: input.failed === undefined ? state.undo : undefined });
+
   const app = await tx.get(apps.at(input.app));
   if (!isUndoing(app, input.failed)) return;
 
@@ -241,6 +281,7 @@ async function startApp(tx: RecordTransaction, { input, state }: Commit): Promis
 async function switchRelease(
   tx: RecordTransaction,
   { input, state: { taken }, by, say }: Commit,
+  seal: SecretSeal,
 ): Promise<Partial<State>> {
   const { plan, failed } = input;
   const state = await readAppState(tx, input.app);
@@ -252,6 +293,8 @@ async function switchRelease(
       : ({ cause: 'failure', title: `as the failed v${failed} left it`, release: failed } as const);
   const undo = addPoint(tx, { ...state, app }, taken!, { ...origin, by });
   if (undo !== undefined) say(`To undo this restore: ${restoreCommandOf(app.name, undo)}`);
+  else if (taken!.parts.length > 0)
+    say('Warning: this restore has no undo, because there are too many restore points.');
 
   for (const { name, reason } of taken!.uncovered.filter((one) => plan.parts.some((part) => part.name === one.name)))
     say(`Warning: the restore of ${name} has no undo, because ${reason}.`);
@@ -271,17 +314,22 @@ async function switchRelease(
     ...(isDataOnly && { isDataOnly }),
   } as const;
   const prepared = withLaterFiles(withPresentPasswords(app, plan.release), plan.release, nowMs);
-  if (failed === undefined) tx.put(apps.at(app.name), { ...prepared, live: plan.release, ahead: plan.ahead, rollout });
+  const databases = plan.parts.flatMap(({ kind, name }) => (kind === 'database' ? name : []));
+  const renewed = withNewestDatabasePasswords(prepared, plan.release, databases, seal);
+  if (failed === undefined) tx.put(apps.at(app.name), { ...renewed, live: plan.release, ahead: plan.ahead, rollout });
 
-  return { undo: undo?.number, former: { live: app.live, ahead: app.ahead, rollout: app.rollout } };
+  const former = { live: app.live, ahead: app.ahead, rollout: app.rollout };
+  return { undo: undo?.number, former, formerSecrets: releaseOf(prepared, plan.release)!.secrets };
 }
 
-async function switchBack(tx: RecordTransaction, { input, state: { former } }: Commit): Promise<void> {
-  await endRestore(tx, input.app);
-
+async function switchBack(tx: RecordTransaction, { input, state: { former, formerSecrets } }: Commit): Promise<void> {
   const app = await tx.get(apps.at(input.app));
-  const isSwitched = former !== undefined && input.failed === undefined && app !== undefined && app.live !== 0;
-  if (isSwitched) tx.put(apps.at(app.name), { ...app, ...former, ahead: former.ahead });
+  if (former === undefined || input.failed !== undefined || app === undefined || app.live === 0) return;
+
+  const releases = app.releases.map((one) =>
+    one.number === input.plan.release ? { ...one, secrets: formerSecrets ?? one.secrets } : one,
+  );
+  tx.put(apps.at(app.name), { ...app, ...former, ahead: former.ahead, releases });
 }
 
 async function finish(tx: RecordTransaction, { input, state, say }: Commit): Promise<void> {
@@ -299,7 +347,7 @@ async function finish(tx: RecordTransaction, { input, state, say }: Commit): Pro
   if (started.isStopped) say(`${name} is stopped. To start it: selfman apps start ${name}`);
 
   const notes = [
-    `The data is back as it was before v${failed}${kept}. Nothing else had written since.`,
+    `The data is back as it was ${undoneMomentOf(app, failed)}${kept}. Nothing else had written since.`,
     ...(state.undo === undefined ? [] : [`Restore point ${pointNameOf(state.undo)} has what v${failed} left.`]),
   ];
   tx.put(apps.at(name), isUndoing(started, failed) ? afterUndo(started, notes) : started);
@@ -309,9 +357,17 @@ async function finish(tx: RecordTransaction, { input, state, say }: Commit): Pro
 /** A point from before a release command or a canary is still a choice. */
 export function afterUndo(app: App, notes: readonly string[]): App {
   const { point, lastPoint, hasBegun } = app.rollout!.guard!;
-  const obstacle = 'the old release served beside its first steps';
+  const choice = hasBegun && point !== lastPoint ? point : undefined;
 
-  return withGuard(app, { stage: 'over', point: hasBegun && point !== lastPoint ? point : undefined, obstacle }, notes);
+  return withGuard(app, { stage: 'over', point: choice, isUndone: true }, notes);
+}
+
+function undoneMomentOf(app: App, failed: number | undefined): string {
+  if (!app.rollout?.guard?.hasBegun) return `before v${failed}`;
+
+  return releaseOf(app, failed!)?.prepare
+    ? `after the release command of v${failed}`
+    : `after the canary of v${failed}`;
 }
 
 function momentText({ point, atMs }: RestorePlan): string {

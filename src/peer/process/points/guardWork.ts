@@ -1,4 +1,5 @@
 import type { RestorePoint } from '../../../apps/hosting/index.ts';
+import { type App, isUnprepared, releaseOf } from '../../../apps/hosting/index.ts';
 import { failure } from '../../../foundation/base/index.ts';
 import type { AppRestoreInput } from './appRestore.ts';
 import { readPlanInput } from './planInput.ts';
@@ -31,7 +32,7 @@ export class GuardWork {
 
   async #begin(name: string): Promise<void> {
     const { root, workflows, definitions, lacksPeer } = this.#init;
-    const input = await readPlanInput(root.records, name);
+    const input = await readPlanInput(root, name);
     const rollout = input.ok ? input.value.app.rollout : undefined;
     if (!input.ok || rollout?.guard === undefined || input.value.workflows.length > 0) return;
 
@@ -40,10 +41,19 @@ export class GuardWork {
     const last = pointsIn(input.value).points.find(({ number }) => number === guard.lastPoint);
     const point = { app: name, cause: 'release', nextRelease: to } as const;
 
-    if (stage === 'saving' || stage === 'saving-last') {
+    if (stage === 'checking' || stage === 'saving' || stage === 'saving-last') {
       const title = guard.hasBegun ? `before v${to} got the volumes` : `before v${to}`;
-      const former = guard.former && { release: guard.former.live, ahead: guard.former.ahead, isPatient: true };
-      const request = { ...point, ...former, stage, title, lacksPeer: await lacksPeer() };
+      const former = guard.former && { release: guard.former.live, ahead: guard.former.ahead };
+      const awaits = guard.isRequired || guard.isExclusive ? ('all' as const) : undefined;
+      const request = {
+        ...point,
+        ...former,
+        awaits,
+        precedes: changeOf(input.value.app),
+        stage,
+        title,
+        lacksPeer: await lacksPeer(),
+      };
       await workflows.begin(definitions.restorePoint, request, by);
     } else if (stage === 'keeping') {
       const title = `as the failed v${to} left it`;
@@ -60,4 +70,12 @@ function undoOf(point: RestorePoint | undefined, input: PlanInput): Pick<AppRest
   const nothing = { atMs: Date.now(), release: input.app.live, parts: [], uncovered: [] };
 
   return plan.ok ? { plan: plan.value } : { plan: nothing, problem: plan.error };
+}
+
+function changeOf(app: App): RestorePoint['precedes'] {
+  const rollout = app.rollout!;
+  if (isUnprepared(rollout)) return 'migration';
+
+  const { cause } = releaseOf(app, rollout.to)!;
+  return (cause === 'secrets' || cause === 'domains') && !rollout.guard!.isRequired ? 'settings' : undefined;
 }

@@ -21,7 +21,7 @@ export async function copyPlan(
     const name = dataNameOf(to, partsOfDataName(from).service);
 
     if (part.kind === 'store')
-      await copyStore(parts, { from, to: name, atMs: part.atMs, version: part.version }, context);
+      await copyStore(parts, { from, to: name, atMs: part.atMs, version: part.version, prefersLocal: true }, context);
     else await restorePart(parts.data, { kind: part.kind, name, from, ...momentOf(part) }, context);
   }
 }

@@ -1,14 +1,20 @@
 /** The changes of the records that keep restore points. */
+
 import {
   type App,
   type AppPoints,
+  dataOf,
   idOfRecord,
+  isAmong,
   isOnlyCopyPoint,
   isRollingOut,
   isSettling,
   noAppPoints,
   type PastRestore,
   type PointData,
+  pastRestoresMax,
+  presentReleaseOf,
+  quotaProblemOf,
   type RestorePoint,
   releaseOf,
   unusedReleasesWithData,
@@ -18,13 +24,11 @@ import {
 } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
-import { type AppState, readAppState } from '../workflows/index.ts';
-import { dataOf, isAmong, presentReleaseOf } from './coverage.ts';
-import type { TakenPoint } from './pointTaker.ts';
+import { type AppState, pointsReadBy, readAppState } from '../workflows/index.ts';
 
 /** The origin of a point. `release`: the number of the one that fits its data; missing: the present one. */
 export interface PointOrigin
-  extends Pick<RestorePoint, 'cause' | 'title' | 'by' | 'nextRelease' | 'ahead' | 'isBeforeUpgrade'> {
+  extends Pick<RestorePoint, 'cause' | 'title' | 'by' | 'nextRelease' | 'ahead' | 'isBeforeUpgrade' | 'precedes'> {
   readonly release?: number | undefined;
 }
 
@@ -33,46 +37,35 @@ export function pointsIn({ app, points = noAppPoints }: Pick<AppState, 'app' | '
   return { ...points, points: usablePointsOf(app, points) };
 }
 
-/** Returns the id of the point that a restore in progress reads. */
-export function restoredPointIn({ workflows }: Pick<AppState, 'workflows'>): string | undefined {
-  const restore = workflows.find(({ kind }) => kind === 'app-restore');
-
-  return (restore?.input as { readonly plan: { readonly point?: { readonly id: string } } } | undefined)?.plan.point
-    ?.id;
-}
-
 /** Whether an operation in progress may need it. */
-export function isNeeded(point: RestorePoint, state: AppState): boolean {
-  const { app } = state;
+export function isNeeded(point: RestorePoint, { app, pointsInUse = [] }: AppState): boolean {
   const isOfRollout =
     app !== undefined && (isRollingOut(app) || isSettling(app)) && app.rollout!.to === point.nextRelease;
 
-  return isOfRollout || point.id === restoredPointIn(state);
+  return isOfRollout || pointsInUse.includes(point.id);
 }
 
-export function isProtected(point: RestorePoint, state: AppState): boolean {
-  return isOnlyCopyPoint(point) || isNeeded(point, state);
+/** The advice after a failed release names its point. */
+function isProtected(point: RestorePoint, state: AppState): boolean {
+  const { phase, guard } = state.app?.rollout ?? {};
+  const isAdvised = phase === 'back' && guard?.point === point.number;
+
+  return isOnlyCopyPoint(point) || isAdvised || point.cause === 'copy' || isNeeded(point, state);
 }
 
-/** Stores the points, tells the volumes which to keep, and ends all holds. */
+/** Stores the points, tells the volumes and databases which to keep, and ends all holds. */
 export function storePoints(tx: RecordTransaction, state: AppState, all: AppPoints): void {
   const record = systemRecords.points.at(state.name);
+  const stored = all.points.map((point) => ({ ...point, isProtected: isProtected(point, state) || undefined }));
   if (state.app === undefined) tx.delete(record);
-  else tx.put(record, all);
+  else tx.put(record, { ...all, points: stored });
 
   for (const set of state.sets) {
     if (set.kind === 'folder') continue;
 
-    const own = all.points.filter(({ parts }) => parts.some((part) => part.kind === 'folder' && part.data === set.id));
-    const points = own.map((point) => ({
-      id: point.id,
-      ...(isProtected(point, state) && ({ isProtected: true } as const)),
-    }));
-    const next = {
-      ...set,
-      hold: undefined,
-      ...(set.kind === 'volume' && { points: points.length > 0 ? points : undefined }),
-    };
+    const own = stored.filter(({ parts }) => parts.some((part) => part.kind !== 'store' && part.data === set.id));
+    const points = own.map((point) => ({ id: point.id, ...(point.isProtected && { isProtected: point.isProtected }) }));
+    const next = { ...set, hold: undefined, points: points.length > 0 ? points : undefined };
     if (JSON.stringify(next) !== JSON.stringify(set)) tx.put(systemRecords.data.at(idOfRecord(set)), next);
   }
 }
@@ -105,29 +98,50 @@ export async function dropPoint(tx: RecordTransaction, name: string, number: num
   storePoints(tx, state, { ...all, points: all.points.filter((point) => point.number !== number) });
 }
 
-/** Like `endHolds`, for a restore that ends. Its point needs no protection any more. */
-export async function endRestore(tx: RecordTransaction, name: string, done?: PastRestore): Promise<void> {
+/** Like `endHolds`, for a restore that ends. Its point needs no protection any more. One that has failed needs no undo. */
+export async function endRestore(
+  tx: RecordTransaction,
+  name: string,
+  end: PastRestore | { readonly undo: number | undefined },
+): Promise<void> {
   const state = await readAppState(tx, name);
   const all = pointsIn(state);
+  const left =
+    'undo' in end
+      ? { ...all, points: all.points.filter(({ number }) => number !== end.undo) }
+      : withPastRestore(all, end);
 
-  storePoints(tx, { ...state, workflows: [] }, done === undefined ? all : withPastRestore(all, done));
+  const read = state.workflows.flatMap(pointsReadBy);
+  storePoints(tx, { ...state, pointsInUse: state.pointsInUse?.filter((id) => !read.includes(id)) }, left);
 }
 
-/** Returns the stored point; undefined if it covers no data. */
+/** Notes that the restore of one part has begun, so that a restore to a later time takes no earlier point. */
+export async function notePartRestore(tx: RecordTransaction, name: string): Promise<void> {
+  const record = systemRecords.points.at(name);
+  const all = (await tx.get(record)) ?? noAppPoints;
+
+  tx.put(record, { ...all, partRestores: [...(all.partRestores ?? []), Date.now()].slice(-pastRestoresMax) });
+}
+
+/** Returns the stored point; undefined if it covers no data, or if its quota is full. */
 export function addPoint(
   tx: RecordTransaction,
   state: AppState & { readonly app: App },
-  { unchanged: _unchanged, ...taken }: TakenPoint,
+  { id, atMs, parts, uncovered }: PointData,
   { release: number = presentReleaseOf(state.app), ...origin }: PointOrigin,
 ): RestorePoint | undefined {
-  const { app } = state;
+  const { app, pointsInUse = [] } = state;
+  const taken = { id, atMs, parts, uncovered };
   const release = { number, atMs: releaseOf(app, number)!.atMs };
   const ahead = number === app.live ? app.ahead : origin.ahead;
   const point = { ...taken, ...origin, release, ahead, otherReleases: otherReleasesOf(app, number, taken) };
-  const all = taken.parts.length === 0 ? pointsIn(state) : withPoint(pointsIn(state), point, restoredPointIn(state));
+
+  const before = pointsIn(state);
+  const isKept = parts.length > 0 && quotaProblemOf(app.name, before, origin.cause) === undefined;
+  const all = isKept ? withPoint(before, point, app, pointsInUse) : before;
   storePoints(tx, state, all);
 
-  return all.points.find(({ id }) => id === taken.id);
+  return all.points.find((one) => one.id === id);
 }
 
 function otherReleasesOf(app: App, release: number, { parts }: PointData): RestorePoint['otherReleases'] {

@@ -2,21 +2,31 @@ import {
   type App,
   asLastDeployed,
   type DataRecord,
+  dataOf,
   droppedAddresses,
+  isAmong,
+  isOnlyCopyPoint,
+  lostPartsOf,
   pointNameOf,
+  presentReleaseOf,
   releaseOf,
   servicesGuardedIn,
+  setOf,
 } from '../../../apps/hosting/index.ts';
 import type { PointReport, RestorePlanReport } from '../../../management/httpApi/index.ts';
 import type { AppState } from '../workflows/index.ts';
-import { dataOf, isAmong, presentReleaseOf, setOf } from './coverage.ts';
+import type { BackupPlaces } from './coverage.ts';
 import { backupGapMsMax } from './limits.ts';
-import { isProtected, pointsIn } from './pointRecords.ts';
+import { isNeeded, pointsIn } from './pointRecords.ts';
 import { namesText } from './pointTexts.ts';
-import { lostPartsOf, type PlannedPart, type RestorePlan } from './restorePlan.ts';
+import type { PlannedPart, RestorePlan } from './restorePlan.ts';
 
 /** `records`: the reports of the peers, with their figures. */
-export function pointReportsOf(state: AppState, records: readonly DataRecord[]): readonly PointReport[] {
+export function pointReportsOf(
+  state: AppState,
+  records: readonly DataRecord[],
+  places: Omit<BackupPlaces, 'app'>,
+): readonly PointReport[] {
   const reports = new Map(records.flatMap((one) => (one.kind === 'peer' ? [[one.peer, one] as const] : [])));
 
   return pointsIn(state).points.map((point) => {
@@ -34,9 +44,11 @@ export function pointReportsOf(state: AppState, records: readonly DataRecord[]):
       release: release.number,
       parts: point.parts.map(({ kind, name }) => ({ kind, name })),
       uncovered,
-      lost: lostPartsOf(point, { app: asLastDeployed(state.app!), sets: state.sets, reports }),
+      lost: lostPartsOf(point, { ...places, app: asLastDeployed(state.app!), sets: state.sets }).map(
+        ({ kind, name, reason }) => ({ kind, name, reason }),
+      ),
       bytes: sizes.reduce((sum, bytes) => sum + bytes, 0),
-      isProtected: isProtected(point, state),
+      isProtected: isOnlyCopyPoint(point) || isNeeded(point, state),
     };
   });
 }
@@ -62,6 +74,7 @@ export function planReportOf(app: App, plan: RestorePlan, copy?: string): Restor
     ...(backups.length > 0 ? [`The backups of ${namesText(backups)} reach no later moment up to your time.`] : []),
     ...gaps,
     `All later changes of ${namesText(parts)} are discarded. A new restore point keeps them.`,
+    ...(plan.lost ?? []).map(({ name, reason }) => `Warning: it cannot keep those of ${name}, because ${reason}.`),
     ...uncovered.map(({ name, reason }) => `Warning: ${name} keeps its present data, because ${reason}.`),
     ...left.map(({ name }) => `v${release} does not use ${name}. Its data stays as it is, also for a later release.`),
     ...(dropped.length > 0 ? [`Warning: with v${release} ${app.name} no longer serves ${dropped.join(', ')}.`] : []),

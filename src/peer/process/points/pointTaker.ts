@@ -1,40 +1,36 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import {
   type AnySet,
-  type App,
   type Data,
+  type Database,
   type Hold,
   type HoldState,
   holdMsMax,
   idOfRecord,
   type PointData,
+  type PointMark,
   type PointPart,
+  presenceIn,
   type Replicated,
+  type StoreBase,
   servedKindOf,
+  setOf,
   type Uncovered,
 } from '../../../apps/hosting/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
+import type { LocalStores } from '../changeLog/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
+import type { Root } from '../core/root.ts';
 import { newDataId, whenAnswered } from '../data/index.ts';
-import { existing } from '../hosting/index.ts';
 import type { StoreBackups } from '../storeRestore/index.ts';
-import { type RunContext, readAppState } from '../workflows/index.ts';
-import {
-  dataOf,
-  delayOf,
-  holdStateOf,
-  isAmong,
-  type Obstacle,
-  obstacleOf,
-  presentReleaseOf,
-  type Reports,
-  setOf,
-  storeObstacleOf,
-} from './coverage.ts';
-import { holdPollMs, readyMsMax, spoiledAttemptsMax, surveyMsMax, undoPatience } from './limits.ts';
+import { holdStateOf, type Reports } from './coverage.ts';
+import { holdPollMs, localSaveMsMax } from './limits.ts';
+import { type Gaps, type Members, PointSurvey, type PointSurveyRun } from './pointSurvey.ts';
 
 export interface PointTakerParts {
+  readonly root: Pick<Root, 'state'>;
   readonly backups: Pick<StoreBackups, 'mark'>;
+  readonly localStores: Pick<LocalStores, 'read' | 'reconcile' | 'saveNow'>;
   /** Makes this peer read the records of applications and data at once. */
   changed(): void;
 }
@@ -47,25 +43,21 @@ export interface PointRequest {
   readonly others?: readonly Data[];
   /** See `Hold`. */
   readonly comparesWith?: string | undefined;
-  /** Data that it leaves out is about to be replaced for good. */
-  readonly isPatient?: boolean;
+  /** The names of the data for which it waits while the obstacle can pass. Other data gets only a moment. */
+  readonly awaits?: 'all' | readonly string[] | undefined;
 }
 
 export interface TakenPoint extends PointData {
   /** The volumes whose files are those of `comparesWith`. */
   readonly unchanged: readonly string[];
+  /** Of the data that it lacks: that which a point could have at another time, and that which none can ever have. */
+  readonly missed: readonly Uncovered[];
+  readonly permanent: readonly Uncovered[];
 }
 
-type Run = Pick<RunContext<unknown, unknown>, 'records' | 'requireLease' | 'signal'>;
+type Run = PointSurveyRun;
 
-/** The data that takes part in one attempt. */
-interface Members {
-  readonly sets: readonly Replicated[];
-  readonly stores: readonly string[];
-  readonly uncovered: readonly Uncovered[];
-}
-
-const { data, dataStates, repository } = systemRecords;
+const { data, dataStates } = systemRecords;
 
 /**
  * POINT-1: all volumes and databases are held and marked, then the stores are marked, and only then any is released. So no
@@ -73,15 +65,13 @@ const { data, dataStates, repository } = systemRecords;
  */
 export class PointTaker {
   readonly #parts: PointTakerParts;
-  readonly #request: PointRequest;
   readonly #context: Run;
-  /** By name: why some data has spoiled each of its attempts. */
-  readonly #spoiled = new Map<string, readonly string[]>();
+  readonly #survey: PointSurvey;
 
   constructor(parts: PointTakerParts, request: PointRequest, context: Run) {
     this.#parts = parts;
-    this.#request = request;
     this.#context = context;
+    this.#survey = new PointSurvey(parts, request, context);
   }
 
   async take(): Promise<TakenPoint> {
@@ -91,14 +81,19 @@ export class PointTaker {
     }
   }
 
-  get #patience(): number {
-    return this.#request.isPatient ? undoPatience : 1;
+  /** Waits as `take` would, and holds no write. Returns the data that a point would lack now. */
+  async check(): Promise<Gaps> {
+    for (;;) {
+      const ready = await this.#survey.whenReady(newDataId());
+      if (ready !== undefined) return ready.gaps;
+    }
   }
 
   async #attempt(id: string): Promise<TakenPoint | undefined> {
-    const ready = await this.#prepare(id);
-    const sets = await this.#enter({ id, phase: 'holding' }, ready.sets);
-    if (sets === undefined || (await this.#whenAll(sets, 'held')) === undefined) return undefined;
+    const ready = await this.#survey.whenReady(id);
+    const sets = ready && (await this.#enter({ id, phase: 'holding' }, ready.sets));
+    if (ready === undefined || sets === undefined || (await this.#whenAll(sets, 'held')) === undefined)
+      return undefined;
 
     const atMs = Date.now();
     const stores = await this.#markStores(ready.stores);
@@ -107,78 +102,64 @@ export class PointTaker {
     const states = await this.#whenAll(sets, 'released');
     if (states === undefined) return undefined;
 
-    const parts = [...sets.map((set, i) => partOf(set, states[i]!)), ...stores];
+    const marked = [...sets.map((set, i) => partOf(set, states[i]!)), ...stores];
+    const parts = await this.#whenSaved(id, marked, ready);
     const unchanged = sets.filter((_, i) => states[i]!.isUnchanged).map(({ name }) => name);
-    return { id, atMs, parts, uncovered: ready.uncovered, unchanged };
+    return parts && { id, atMs, parts, ...ready.gaps, unchanged };
   }
 
-  /** Nothing is held before all are ready, so that one late primary does not stall the others. */
-  async #prepare(id: string): Promise<Members> {
-    const { app: name, comparesWith } = this.#request;
-    const hold: Hold = { id, phase: 'preparing', comparesWith };
+  /** POINT-6: a part counts only when a backup has it, or will get it. Returns undefined if one has neither. */
+  async #whenSaved(
+    id: string,
+    marked: readonly PointPart[],
+    ready: Members,
+  ): Promise<readonly PointPart[] | undefined> {
+    let ofStores: Promise<StoreBase> | undefined;
+    const saveLocally = async (part: Exclude<PointPart, { kind: 'folder' }>): Promise<string> => {
+      if (part.kind === 'database') return this.#whenFetched(id, part, setOf(part, ready.sets) as Database);
 
-    for (let leftMs = this.#patience * readyMsMax; ;) {
-      const beganMs = performance.now();
-      const reports = await this.#readReports();
-      const { isDelayed, ...members } = await this.#transact((tx) => this.#survey(tx, name, hold, reports));
-      if (!isDelayed || leftMs <= 0) return members;
+      const base = await (ofStores ??= this.#parts.localStores.saveNow(this.#limitedSignal));
+      if (base.fromVersion > part.version) throw new Error('its local backup has had a gap');
+      return base.peer;
+    };
 
-      await this.#pause();
-      leftMs -= Math.min(performance.now() - beganMs, surveyMsMax);
+    const save = async (part: PointPart): Promise<PointPart | undefined> => {
+      const backups = part.kind === 'folder' ? undefined : ready.backups.get(part.name)!;
+      if (part.kind === 'folder' || backups!.local !== undefined) return part;
+
+      const isOnly = backups!.offSite !== undefined;
+      try {
+        return { ...part, local: { peer: await saveLocally(part), isOnly } };
+      } catch (error) {
+        this.#context.signal.throwIfAborted();
+        if (isOnly) this.#survey.spoil(part.name, (error as Error).message);
+        return isOnly ? undefined : part;
+      }
+    };
+
+    const parts = await Promise.all(marked.map(save));
+    return parts.every((part) => part !== undefined) ? parts : undefined;
+  }
+
+  get #limitedSignal(): AbortSignal {
+    const limit = new AbortController();
+    setTimeout(() => limit.abort(new Error('its local backup is too slow')), localSaveMsMax).unref();
+
+    return AbortSignal.any([this.#context.signal, limit.signal]);
+  }
+
+  /** Returns the archiver once its local backup has the point. Throws if that fails. */
+  async #whenFetched(point: string, { atMs }: PointMark, { id, archiver, lineage }: Database): Promise<string> {
+    for (const signal = this.#limitedSignal; ; await this.#pause()) {
+      const { current, points, problem } = (await this.#readReports()).get(archiver)?.databases[id]?.local ?? {};
+      const isAlive = presenceIn((await this.#parts.root.state()).view).get(archiver);
+      signal.throwIfAborted();
+
+      if (!isAlive) throw new Error(`${archiver}, which writes its backups, does not answer`);
+      if (problem !== undefined) throw new Error(`its local backup on ${archiver} fails: ${problem}`);
+      if (current?.lineage !== lineage || current.fromMs > atMs) throw new Error('its local backup has begun again');
+      if (points!.includes(point)) return archiver;
     }
-  }
-
-  async #survey(
-    tx: RecordTransaction,
-    name: string,
-    hold: Hold,
-    reports: Reports,
-  ): Promise<Members & { isDelayed: boolean }> {
-    const [state, backups] = await Promise.all([readAppState(tx, name), tx.get(repository)]);
-    const app = existing(name, state.app);
-    if (app.sleep !== undefined && app.sleep.phase !== 'waking')
-      tx.put(systemRecords.apps.at(name), { ...app, sleep: { phase: 'waking', sinceMs: Date.now() } });
-
-    const sets: Replicated[] = [];
-    const findObstacle = (part: Data): Obstacle | undefined => {
-      if (part.kind === 'store') return this.#spoilerOf(part) ?? storeObstacleOf(backups);
-
-      const found = setOf(part, state.sets);
-      const obstacle = this.#spoilerOf(part) ?? obstacleOf(found, app, backups, reports);
-      if (obstacle !== undefined) return obstacle;
-
-      const set = { ...(found as Replicated), hold };
-      if ((found as Replicated).hold?.id !== hold.id) tx.put(data.at(idOfRecord(set)), set);
-
-      const delay = delayOf(set, reports);
-      if (delay === undefined) sets.push(set);
-      return delay;
-    };
-
-    const all = this.#dataIn(app).map((part) => ({ part, obstacle: findObstacle(part) }));
-    return {
-      sets,
-      stores: all.flatMap(({ part, obstacle }) => (part.kind === 'store' && obstacle === undefined ? part.name : [])),
-      uncovered: all.flatMap(({ part, obstacle }) => (obstacle ? { ...part, reason: obstacle.reason } : [])),
-      isDelayed: all.some(({ obstacle }) => obstacle?.isPassing),
-    };
-  }
-
-  #dataIn(app: App): readonly Data[] {
-    const { release = presentReleaseOf(app), others = [] } = this.#request;
-    const own = dataOf(app, release);
-
-    return [...own, ...others.filter((part) => !isAmong(own, part))];
-  }
-
-  #spoilerOf({ name }: Data): Obstacle | undefined {
-    const reasons = this.#spoiled.get(name) ?? [];
-
-    return reasons.length < this.#patience * spoiledAttemptsMax ? undefined : { reason: reasons.at(-1)! };
-  }
-
-  #spoil(name: string, reason: string): void {
-    this.#spoiled.set(name, [...(this.#spoiled.get(name) ?? []), reason]);
   }
 
   /** Writes the next phase. Returns undefined if one has another primary, which has not held its writes. */
@@ -192,7 +173,7 @@ export class PointTaker {
       return changed;
     });
 
-    for (const { name } of moved) this.#spoil(name, 'its primary has changed');
+    for (const { name } of moved) this.#survey.spoil(name, 'its primary has changed');
     return moved.length === 0 ? sets.map((set) => ({ ...set, hold })) : undefined;
   }
 
@@ -210,7 +191,7 @@ export class PointTaker {
 
       const broken = sets.filter((_, i) => states[i]?.stage === 'broken');
       for (const set of [failed, late, broken].find(({ length }) => length > 0)!)
-        this.#spoil(set.name, states[sets.indexOf(set)]?.problem ?? `its primary ${set.primary} is too slow`);
+        this.#survey.spoil(set.name, states[sets.indexOf(set)]?.problem ?? `its primary ${set.primary} is too slow`);
       return undefined;
     }
   }
@@ -222,7 +203,7 @@ export class PointTaker {
       const version = await this.#parts.backups.mark();
       return names.map((name) => ({ kind: 'store', name, version }));
     } catch (error) {
-      for (const name of names) this.#spoil(name, (error as Error).message);
+      for (const name of names) this.#survey.spoil(name, (error as Error).message);
       return undefined;
     }
   }

@@ -30,3 +30,11 @@ export function restoreCommandOf(app: string, { number }: Pick<RestorePoint, 'nu
 export function titleForCopy(copy: string): string {
   return `for the copy ${copy}`;
 }
+
+export const withoutPointAdvice = 'To go on without one, add --without-point';
+
+export const missedStart = 'no restore point can have ';
+
+export function missedText({ name, reason }: Uncovered): string {
+  return `${missedStart}${name} now: ${reason}`;
+}

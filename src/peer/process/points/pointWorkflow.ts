@@ -1,12 +1,17 @@
 import {
+  type AnySet,
   type App,
   dataNameOf,
   type GuardStage,
-  pointsMax,
+  isUnprepared,
+  partsOfDataName,
+  quotaProblemOf,
   type RestorePoint,
   releaseOf,
   removalOf,
+  setOf,
   stoppedAtStart,
+  withEndedRollout,
   withGuard,
   withObstacle,
   withoutBeginning,
@@ -15,21 +20,30 @@ import { keeperOf } from '../../../apps/hosting/service/index.ts';
 import { systemRecords } from '../../../store/records/index.ts';
 import type { RecordTransaction } from '../core/recordStore.ts';
 import { existing, openSessionOf } from '../hosting/index.ts';
-import { type AppState, type CommitContext, readAppState, type Workflow, waitProblemOf } from '../workflows/index.ts';
-import { breakMsMax } from './limits.ts';
+import {
+  type AppState,
+  type CommitContext,
+  type RunContext,
+  readAppState,
+  type Workflow,
+  waitProblemOf,
+} from '../workflows/index.ts';
 import { addPoint, endHolds, type PointOrigin, pointsIn } from './pointRecords.ts';
+import type { Gaps } from './pointSurvey.ts';
 import { type PointRequest, PointTaker, type PointTakerParts, type TakenPoint } from './pointTaker.ts';
-import { takenLines } from './pointTexts.ts';
+import { missedText, takenLines, withoutPointAdvice } from './pointTexts.ts';
 
 export interface PointInput extends PointRequest, Omit<PointOrigin, 'by'> {
   /** The stage in which the rollout of `nextRelease` waits for it. */
-  readonly stage?: Extract<GuardStage, 'saving' | 'saving-last' | 'keeping'>;
+  readonly stage?: Extract<GuardStage, 'checking' | 'saving' | 'saving-last' | 'keeping'>;
   /** A peer was absent at its start. */
   readonly lacksPeer?: boolean;
 }
 
 interface State {
   readonly taken: TakenPoint;
+  /** In the stage `checking`, which takes no point. */
+  readonly gaps: Gaps;
 }
 
 type Commit = CommitContext<PointInput, State>;
@@ -41,18 +55,33 @@ export function restorePoint(parts: PointTakerParts): Workflow<PointInput, State
   return {
     kind: 'restore-point',
     version: 1,
-    breakMsMax,
     describe: ({ app }) => ({ app, title: `the restore point of ${app}` }),
     admit,
     steps: [
       {
         text: 'marks the data',
-        run: async (context) => ({ taken: await new PointTaker(parts, context.input, context).take() }),
+        run: (context) => take(parts, context),
         commit: store,
         undo: giveUp,
       },
     ],
   };
+}
+
+async function take(parts: PointTakerParts, context: RunContext<PointInput, State>): Promise<Partial<State>> {
+  const { input } = context;
+
+  // A rollback may end the rollout meanwhile.
+  const onSurvey = (tx: RecordTransaction, app: App, waitText: string | undefined): void => {
+    if (input.stage === undefined) return;
+    if (!isAwaited(app, input)) throw new Error('its rollout no longer waits for it');
+
+    const isNews = waitText !== undefined && !app.rollout!.guard!.notes?.includes(waitText);
+    if (isNews) tx.put(apps.at(app.name), withGuard(app, {}, [waitText]));
+  };
+
+  const taker = new PointTaker(parts, input, { ...context, onSurvey });
+  return input.stage === 'checking' ? { gaps: await taker.check() } : { taken: await taker.take() };
 }
 
 async function admit(tx: RecordTransaction, state: AppState, input: PointInput): Promise<string | undefined> {
@@ -72,27 +101,69 @@ function requestProblemOf(state: AppState, { cause }: PointInput): string | unde
     return `there is no application ${name}. selfman apps lists them`;
   if (app.live === 0) return `${name} has no live release`;
 
-  const requested = pointsIn(state).points.filter((one) => one.cause === 'request');
-  return cause === 'request' && requested.length >= pointsMax.requested
-    ? `${name} has ${pointsMax.requested} requested restore points. Delete one with selfman points delete`
-    : undefined;
+  return quotaProblemOf(name, pointsIn(state), cause);
 }
 
 function isAwaited(app: App | undefined, { stage, nextRelease }: PointInput): app is App {
   return stage !== undefined && app?.rollout?.to === nextRelease && app?.rollout?.guard?.stage === stage;
 }
 
-async function store(tx: RecordTransaction, { input, state: { taken }, by, say }: Commit): Promise<void> {
-  const { cause, title, release, ahead, nextRelease } = input;
+async function store(
+  tx: RecordTransaction,
+  { input, state: { taken, gaps = taken! }, by, say }: Commit,
+): Promise<void> {
+  const { cause, title, release, ahead, nextRelease, precedes, awaits = [] } = input;
   const state = await readAppState(tx, input.app);
   const app = existing(input.app, state.app);
+  const missed = gaps.missed.find(({ name }) => awaits === 'all' || awaits.includes(name));
+  if (input.stage === undefined && missed !== undefined) throw new Error(missedText(missed));
 
-  const point = addPoint(tx, { ...state, app }, taken!, { cause, title, release, ahead, nextRelease, by });
-  if (point === undefined && cause === 'request') throw new Error(emptyText(input.app, taken!));
+  const refusal = isAwaited(app, input) ? refusalOf(app, gaps, state.sets) : undefined;
+  if (refusal !== undefined || taken === undefined) {
+    await endHolds(tx, app.name);
+    if (isAwaited(app, input)) tx.put(apps.at(app.name), afterCheck(app, refusal));
+    return;
+  }
 
-  const lines = takenLines(taken!, point);
+  // A restore to it would give parts of different moments, and nobody has asked for that.
+  const isUseless = precedes === 'settings' && gaps.missed.length > 0;
+  const kept = isUseless ? { ...taken, parts: [] } : taken;
+  const point = addPoint(tx, { ...state, app }, kept, { cause, title, release, ahead, nextRelease, precedes, by });
+  if (point === undefined && cause === 'request') throw new Error(emptyText(input.app, taken));
+
+  const lines = takenLines(taken, point);
   for (const line of lines) say(line);
   if (isAwaited(app, input)) tx.put(apps.at(app.name), afterPoint(app, { point, taken, lines }));
+}
+
+/** POINT-6: returns why a release must not go on with such a point, as a clause with advice. */
+function refusalOf(app: App, { missed, permanent }: Gaps, sets: readonly AnySet[]): string | undefined {
+  const rollout = app.rollout!;
+  if (!rollout.guard!.isRequired || rollout.guard!.stage === 'keeping') return undefined;
+  if (missed.length > 0) return `${missedText(missed[0]!)}. ${withoutPointAdvice}`;
+
+  const { services, withoutPoints = [] } = releaseOf(app, rollout.to)!;
+  const accepted = services
+    .filter(({ name }) => withoutPoints.includes(name))
+    .map((one) => dataNameOf(app.name, keeperOf(one)));
+  const unaccepted = permanent.find((part) => setOf(part, sets)?.needsAcceptance && !accepted.includes(part.name));
+  if (unaccepted === undefined || !isUnprepared(rollout)) return undefined;
+
+  const keeper = partsOfDataName(unaccepted.name).service;
+  const service = services.find((one) => one.keep !== undefined && keeperOf(one) === keeper)?.name;
+  return (
+    service &&
+    `its release command could change ${unaccepted.name}, which no restore point can have: ${unaccepted.reason}. To accept that, add to its file: without_points: [${service}]`
+  );
+}
+
+/** A release whose first steps have run is taken back, and keeps the point before those. */
+function afterCheck(app: App, refusal: string | undefined): App {
+  if (refusal === undefined) return withGuard(app, { stage: 'new', isChecked: true });
+
+  return app.rollout!.guard!.hasBegun
+    ? withEndedRollout(app, refusal, Date.now())
+    : withoutBeginning(app, refusal, Date.now());
 }
 
 function emptyText(app: string, { uncovered }: TakenPoint): string {
@@ -101,13 +172,17 @@ function emptyText(app: string, { uncovered }: TakenPoint): string {
   return reasons.join('. ') || `${app} has no data. selfman rollback takes back its code and settings`;
 }
 
-/** The rollout goes on without the point. */
+/** A rollout goes on without the point only if it needs none. */
 async function giveUp(tx: RecordTransaction, { input }: Commit): Promise<void> {
   await endHolds(tx, input.app);
 
   const app = await tx.get(apps.at(input.app));
+  if (!isAwaited(app, input)) return;
+
+  const isRequired = app.rollout!.guard!.isRequired && input.stage !== 'keeping';
   const lines = ['Warning: the restore point has failed. selfman operations --all shows why.'];
-  if (isAwaited(app, input)) tx.put(apps.at(app.name), afterPoint(app, { lines }));
+  const refusal = `its restore point has failed, or was cancelled. ${withoutPointAdvice}`;
+  tx.put(apps.at(app.name), isRequired ? afterCheck(app, refusal) : afterPoint(app, { lines }));
 }
 
 interface Outcome {

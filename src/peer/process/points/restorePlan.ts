@@ -1,20 +1,25 @@
 /** Chooses the state to which the restore of an application goes. */
+
 import {
   type App,
   type Data,
+  dataOf,
+  gonePartsOf,
+  isAmong,
+  localLossOf,
+  lostPartsOf,
   type PointMark,
-  type PointPart,
   pointNameOf,
   type RestorePoint,
   releaseOf,
+  setOf,
   type Uncovered,
 } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import { timeOfVersion } from '../../../store/state/index.ts';
 import { earlierReleaseOf } from '../hosting/index.ts';
-import type { RepositoryRecord } from '../repository/index.ts';
 import type { AppState } from '../workflows/index.ts';
-import { dataOf, isAmong, type Reports, setOf } from './coverage.ts';
+import { type BackupPlaces, lossOf } from './coverage.ts';
 import { pointsIn } from './pointRecords.ts';
 
 /** `release`: the point before the one that has replaced it; missing: that of a rollback. */
@@ -38,6 +43,8 @@ export type PlannedPart =
       readonly atMs: number;
       readonly point?: string;
       readonly mark?: PointMark & { readonly lineage: string };
+      /** A local backup has it. */
+      readonly isLocal?: boolean;
     }
   | { readonly kind: 'store'; readonly name: string; readonly atMs: number; readonly version?: number };
 
@@ -51,49 +58,21 @@ export interface RestorePlan {
   readonly parts: readonly PlannedPart[];
   /** Data that keeps its present state. */
   readonly uncovered: readonly Uncovered[];
+  /** The parts whose present state is out of reach. The restore waits for no point with them. */
+  readonly lost?: readonly Uncovered[];
 }
 
-export interface PlanInput extends AppState {
+export interface PlanInput extends AppState, BackupPlaces {
   readonly app: App;
-  readonly reports: Reports;
-  readonly repository: RepositoryRecord | undefined;
 }
 
-type PartsInput = Pick<PlanInput, 'app' | 'sets' | 'reports'>;
-
-/** Returns the parts that are gone, and without which the point cannot be restored. Its release uses them. */
-export function lostPartsOf(point: RestorePoint, input: PartsInput): readonly Uncovered[] {
-  const used = usedDataOf(point, input.app).map(({ name }) => name);
-
-  return gonePartsOf(point, input).filter(({ name }) => point.otherReleases === undefined || used.includes(name));
-}
-
-function usedDataOf({ release }: RestorePoint, app: App): readonly Data[] {
-  return releaseOf(app, release.number) === undefined ? [] : dataOf(app, release.number);
-}
-
-function gonePartsOf(point: RestorePoint, input: PartsInput): readonly Uncovered[] {
-  const needed = usedDataOf(point, input.app);
-
-  const reasonFor = (part: PointPart): string | undefined => {
-    if (part.kind === 'store') return undefined;
-
-    const set = setOf(part, input.sets);
-    if (set?.id !== part.data) return 'it was deleted';
-    if (set.kind !== 'volume') return undefined;
-    if (needed.some(({ kind, name }) => kind === 'database' && name === part.name))
-      return 'it has become a managed database';
-
-    const { term, points } = input.reports.get(set.primary)?.volumes?.[set.id] ?? {};
-    return term === set.term && points?.includes(point.id) === false
-      ? 'its volume had no room for it, or was replaced'
-      : undefined;
-  };
-
-  return point.parts.flatMap((part) => {
-    const reason = reasonFor(part);
-    return reason === undefined ? [] : { kind: part.kind, name: part.name, reason };
+export function withLostParts(plan: RestorePlan, input: PlanInput): RestorePlan {
+  const lost = plan.parts.flatMap(({ kind, name }) => {
+    const reason = lossOf(setOf({ kind, name }, input.sets), input);
+    return reason === undefined ? [] : { kind, name, reason };
   });
+
+  return { ...plan, lost };
 }
 
 export function planOfPoint(point: RestorePoint, input: PlanInput): Result<RestorePlan, string> {
@@ -114,10 +93,11 @@ export function planOfPoint(point: RestorePoint, input: PlanInput): Result<Resto
       atMs: part.atMs,
       point: id,
       mark: { atMs: part.atMs, xid: part.xid, lineage: part.lineage },
+      isLocal: localLossOf(part, id, input) === undefined,
     };
   });
 
-  const uncovered = [...point.uncovered, ...gone];
+  const uncovered = [...point.uncovered, ...gone.map(({ kind, name, reason }) => ({ kind, name, reason }))];
   return success({
     atMs,
     point: { id, number, title },

@@ -12,16 +12,19 @@ import { systemRecords } from '../../../store/records/index.ts';
 import { reachesLevel } from '../core/featureLevel.ts';
 import { unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
+import type { SecretSeal } from '../core/secretSeal.ts';
 import { poll } from '../core/timeLimit.ts';
 import { refuseOpen } from '../hosting/index.ts';
+import { withNewestDatabasePasswords } from '../secrets/index.ts';
 import { readAppState, type Workflows } from '../workflows/index.ts';
 import { addCopy, checkCopyName, copyOf } from './appCopy.ts';
 import type { appRestore } from './appRestore.ts';
-import { breakMsMax } from './limits.ts';
-import { readPlanInput, refusing } from './planInput.ts';
-import { isNeeded, pointsIn, storePoints } from './pointRecords.ts';
+import { lossOf } from './coverage.ts';
+import { pointWaitMsMax } from './limits.ts';
+import { readPlaces, readPlanInput, refusing } from './planInput.ts';
+import { isNeeded, notePartRestore, pointsIn, storePoints } from './pointRecords.ts';
 import { planReportOf, pointReportsOf } from './pointReports.ts';
-import { titleForCopy } from './pointTexts.ts';
+import { missedStart, titleForCopy, withoutPointAdvice } from './pointTexts.ts';
 import type { PointInput, restorePoint } from './pointWorkflow.ts';
 import {
   planOfCopy,
@@ -30,11 +33,13 @@ import {
   pointWith,
   type RestorePlan,
   type RestoreTarget,
+  withLostParts,
 } from './restorePlan.ts';
 import { type Listing, planOfTime } from './timePlan.ts';
 
 export interface RestorePointsInit {
   readonly root: Root;
+  readonly seal: SecretSeal;
   readonly workflows: Workflows;
   readonly definitions: {
     readonly restorePoint: ReturnType<typeof restorePoint>;
@@ -43,6 +48,14 @@ export interface RestorePointsInit {
   /** Undefined without a repository. */
   listBackups(): Promise<Listing | undefined>;
   changed(): void;
+}
+
+type PointOrder = Pick<PointInput, 'app' | 'cause' | 'title' | 'awaits'>;
+
+/** The requester of a change. `mayLackPoint`: it goes on without its restore point. */
+export interface Changer {
+  readonly by: string;
+  readonly mayLackPoint?: boolean | undefined;
 }
 
 type Begun = Promise<Result<string, string>>;
@@ -60,11 +73,12 @@ export class RestorePoints {
   /** Returns those of one application, or of all. */
   async list(name?: string): Promise<Result<readonly PointReport[], string>> {
     const { records } = this.#init.root;
-    const [all, reports] = await Promise.all([
+    const [all, reports, places] = await Promise.all([
       records.list(systemRecords.points),
       records.list(systemRecords.data.below('peer/')),
+      readPlaces(this.#init.root),
     ]);
-    if (!all.ok || !reports.ok) return failure(unreachable);
+    if (!all.ok || !reports.ok || !places.ok) return failure(unreachable);
 
     const found: PointReport[] = [];
     for (const one of name === undefined ? all.value.keys() : [name]) {
@@ -73,13 +87,13 @@ export class RestorePoints {
       if (state.value.app === undefined && name !== undefined)
         return failure(`there is no application ${name}. selfman apps lists them`);
 
-      found.push(...pointReportsOf(state.value, [...reports.value.values()]));
+      found.push(...pointReportsOf(state.value, [...reports.value.values()], places.value));
     }
 
     return success(found);
   }
 
-  async take(input: Pick<PointInput, 'app' | 'cause' | 'title'>, by: string): Begun {
+  async take(input: PointOrder, by: string): Begun {
     const { root, workflows, definitions } = this.#init;
 
     return (await reachesLevel(root, levelFor.restorePoints))
@@ -87,55 +101,64 @@ export class RestorePoints {
       : failure(oldPeers);
   }
 
-  /** Returns the point when it is taken; undefined if none could be. It fails only if it must wait for another operation. */
-  async takeAndWait(
-    input: Pick<PointInput, 'app' | 'cause' | 'title'>,
-    by: string,
-  ): Promise<Result<RestorePoint | undefined, string>> {
+  /** Returns the point when it is taken; undefined if there is nothing to take. It fails if it lacks awaited data. */
+  async #takeAndWait(input: PointOrder, by: string): Promise<Result<RestorePoint | undefined, string>> {
     const { root, workflows } = this.#init;
-    const before = await readPlanInput(root.records, input.app);
-    if (!before.ok) return success(undefined);
+    const before = await readPlanInput(root, input.app);
+    if (!before.ok) return before.error === unreachable ? before : success(undefined);
+    if (before.value.app.live === 0 || !(await reachesLevel(root, levelFor.restorePoints))) return success(undefined);
 
+    const isRequired = input.awaits !== undefined;
     let begun = await this.take(input, by);
     if (!begun.ok && begun.error.startsWith(outcomeIsOpen)) begun = await this.take(input, by);
-    if (!begun.ok) return begun.error.startsWith(mustWaitFor) ? begun : success(undefined);
+    if (!begun.ok) return isRequired || begun.error.startsWith(mustWaitFor) ? begun : success(undefined);
 
-    await poll(async () => {
+    const ended = await poll(async () => {
       const report = await workflows.read(begun.value);
-      return report.ok && !(report.value && isInProgress(report.value)) ? true : undefined;
-    }, breakMsMax);
+      return report.ok && report.value && !isInProgress(report.value) ? report.value : undefined;
+    }, pointWaitMsMax);
+    if (ended === undefined)
+      return failure(`${mustWaitFor}the restore point of ${input.app}. selfman operations shows why`);
+    if (ended.state !== 'done' && isRequired) return failure(ended.problem ?? 'its restore point was cancelled');
 
     const after = await root.records.get(systemRecords.points.at(input.app));
     const isNew = ({ number, title }: RestorePoint): boolean =>
       number >= pointsIn(before.value).next && title === input.title;
-    return success(after.ok ? after.value?.points.find(isNew) : undefined);
+    return after.ok ? success(after.value?.points.find(isNew)) : failure(unreachable);
   }
 
-  /** Begins to change one part of an application after a point. That goes again if the change is refused. */
+  /** POINT-6: begins to change one part of an application after a point. That goes again if the change is refused. */
   async after<T>(
     cause: 'restore' | 'conversion',
     part: string,
-    by: string,
+    { by, mayLackPoint }: Changer,
     begin: () => Promise<Result<T, string>>,
   ): Promise<Result<T, string>> {
     if (part === localApp) return begin();
 
+    const { root } = this.#init;
     const { app } = partsOfDataName(part);
-    const point = await this.takeAndWait({ app, cause, title: `before the ${cause} of ${part}` }, by);
-    if (!point.ok) return point;
+    const input = await readPlanInput(root, app);
+    const isLost = input.ok && input.value.sets.some((set) => set.name === part && lossOf(set, input.value));
+
+    const awaits = mayLackPoint || isLost ? undefined : [part];
+    const point = await this.#takeAndWait({ app, cause, title: `before the ${cause} of ${part}`, awaits }, by);
+    if (!point.ok)
+      return point.error.startsWith(missedStart) ? failure(`${point.error}. ${withoutPointAdvice}`) : point;
 
     const begun = await begin();
-    if (!begun.ok && !begun.error.startsWith(outcomeIsOpen) && point.value !== undefined)
-      await this.delete(app, point.value.number);
+    const isRefused = !begun.ok && !begun.error.startsWith(outcomeIsOpen);
+    if (isRefused && point.value !== undefined) await this.delete(app, point.value.number);
+    if (!isRefused && input.ok && cause === 'restore') await root.records.transact((tx) => notePartRestore(tx, app));
     return begun;
   }
 
   /** Returns the plan for a copy of an application in its present state; undefined if no point can be taken. */
   async planOfNow(app: string, copy: string, by: string): Promise<Result<RestorePlan | undefined, string>> {
-    const point = await this.takeAndWait({ app, cause: 'copy', title: titleForCopy(copy) }, by);
+    const point = await this.#takeAndWait({ app, cause: 'copy', title: titleForCopy(copy), awaits: 'all' }, by);
     if (!point.ok) return point;
 
-    const input = await readPlanInput(this.#init.root.records, app);
+    const input = await readPlanInput(this.#init.root, app);
     const plan = point.value && input.ok ? planOfPoint(point.value, input.value) : undefined;
     return success(plan?.ok ? plan.value : undefined);
   }
@@ -153,7 +176,9 @@ export class RestorePoints {
 
     const { app } = planned.value;
     const plan = planOfCopy(app, planned.value.plan);
-    const created = await addCopy(this.#init.root, copyOf(app, copy, plan.release, by));
+    const databases = plan.parts.flatMap((part) => (part.kind === 'database' ? part.name : []));
+    const original = withNewestDatabasePasswords(app, plan.release, databases, this.#init.seal);
+    const created = await addCopy(this.#init.root, copyOf(original, copy, plan.release, by));
     return created.ok ? success(plan) : created;
   }
 
@@ -191,11 +216,12 @@ export class RestorePoints {
     return free.ok ? success(planReportOf(app, planOfCopy(app, plan), copy)) : free;
   }
 
-  async restore(name: string, target: RestoreTarget, by: string, isAdmin: boolean): Begun {
+  async restore(name: string, target: RestoreTarget, { by, mayLackPoint }: Changer, isAdmin: boolean): Begun {
     const { workflows, definitions } = this.#init;
     const planned = await this.#plan(name, target, isAdmin);
+    if (!planned.ok) return planned;
 
-    return planned.ok ? workflows.begin(definitions.appRestore, { app: name, plan: planned.value.plan }, by) : planned;
+    return workflows.begin(definitions.appRestore, { app: name, plan: planned.value.plan, mayLackPoint }, by);
   }
 
   async #plan(
@@ -205,7 +231,7 @@ export class RestorePoints {
   ): Promise<Result<{ readonly app: App; readonly plan: RestorePlan }, string>> {
     if (!(await reachesLevel(this.#init.root, levelFor.restorePoints))) return failure(oldPeers);
 
-    const input = await readPlanInput(this.#init.root.records, name);
+    const input = await readPlanInput(this.#init.root, name);
     if (!input.ok) return input;
 
     const { app } = input.value;
@@ -217,7 +243,7 @@ export class RestorePoints {
 
     return refusing(() => {
       if (!isAdmin) for (const number of [app.live, plan.value.release]) refuseOpen(releaseOf(app, number));
-      return { app, plan: plan.value };
+      return { app, plan: withLostParts(plan.value, input.value) };
     });
   }
 }

@@ -19,7 +19,7 @@ test('each copy needs room for all that has changed since the point', () => {
 });
 
 test('only the present primary can say that the point is there', () => {
-  expect(obstacleFor('y', { term: 1 })).toMatchObject({ isPassing: true });
-  expect(obstacleFor('y', { points: undefined })).toMatchObject({ isPassing: true });
+  expect(obstacleFor('y', { term: 1 })).toMatchObject({ kind: 'passing' });
+  expect(obstacleFor('y', { points: undefined })).toMatchObject({ kind: 'passing' });
   expect(obstacleFor('y', { points: ['z'] })).toEqual({ reason: 'it no longer has that restore point' });
 });

@@ -11,7 +11,7 @@ export function reversalObstacleOf(
 ): Obstacle | undefined {
   const state = reports.find(({ peer }) => peer === primary)?.volumes?.[id];
   if (state?.term !== term || state.points === undefined)
-    return { reason: `its primary ${primary} is not ready`, isPassing: true };
+    return { reason: `its primary ${primary} is not ready`, kind: 'passing' };
   if (!state.points.includes(point)) return { reason: 'it no longer has that restore point' };
 
   // A block that several points keep counts for each.

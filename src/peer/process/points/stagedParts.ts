@@ -39,14 +39,14 @@ export class StagedPart {
 
   /** Resolves when the restored data waits beside the present data. */
   async prepare(): Promise<void> {
-    if (this.#isReversal) return this.#whenRevertible();
+    if (this.isReversal) return this.#whenRevertible();
 
     await this.#begin(true);
     await this.#until((set) => set.restore!.staging === 'ready' || isRestored(set));
   }
 
   async replace(): Promise<void> {
-    if (this.#isReversal) return this.#revert();
+    if (this.isReversal) return this.#revert();
 
     await this.#begin(false);
     await this.#change((set) =>
@@ -64,7 +64,8 @@ export class StagedPart {
     return 'upgradesTo' in this.#part ? 'upgraded' : 'restored';
   }
 
-  get #isReversal(): boolean {
+  /** Whether it is a volume that returns to one of its points. */
+  get isReversal(): boolean {
     return this.#part.kind === 'folder' && this.#part.point !== undefined;
   }
 
@@ -93,7 +94,7 @@ export class StagedPart {
 
       const obstacle = reversalObstacleOf(set as Volume, this.#part.point!, reports);
       if (obstacle === undefined) return;
-      if (!obstacle.isPassing || performance.now() > endMs)
+      if (obstacle.kind !== 'passing' || performance.now() > endMs)
         throw new Error(`${set.name} cannot be restored, because ${obstacle.reason}`);
     }
   }
@@ -130,7 +131,7 @@ export class StagedPart {
 
     for (; ; await pause(waitPollMs / 2, undefined, { signal })) {
       const set = this.#required(await whenAnswered(() => records.get(this.#record), this.#context));
-      const problem = this.#isReversal ? undefined : failureOf(set);
+      const problem = this.isReversal ? undefined : failureOf(set);
       if (problem !== undefined) throw new Error(`${set.name} cannot be ${this.#verb}: ${problem}`);
       if (holds(set)) return set;
     }

@@ -2,34 +2,82 @@
 import {
   type App,
   chooseFolderBackup,
+  type Data,
   dataNameOf,
+  dataOf,
   type KeptFiles,
+  localHolderOf,
+  lostPartsOf,
   type PastRestore,
+  pointNameOf,
   type RestorePoint,
   releaseOf,
+  restoreAliveMs,
+  type StoreBase,
+  setOf,
   type Uncovered,
 } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
 import type { Snapshot } from '../../../management/backup/index.ts';
-import { dataOf, obstacleOf, type Reports, setOf, storeObstacleOf } from './coverage.ts';
+import { timeOfVersion } from '../../../store/state/index.ts';
+import type { Reports } from './coverage.ts';
+import { overshootMsMax, overshootShareMax } from './limits.ts';
 import { pointsIn } from './pointRecords.ts';
-import { lostPartsOf, type PlanInput, type PlannedPart, planOfPoint, type RestorePlan } from './restorePlan.ts';
+import { type PlanInput, type PlannedPart, planOfPoint, type RestorePlan } from './restorePlan.ts';
 
 /** The snapshots of the repository, the newest first. */
 export type Listing = Parameters<typeof chooseFolderBackup>[1];
 
-/** `untilMs`: its volume is known to have stayed like this until then. */
+/** `untilMs`: it has all files that were synced before then. */
 type Backup = Snapshot & { readonly untilMs: number };
 
-/** Databases and stores reach any time, and folders only their points and backups. So those decide. */
+/** A plan, and the latest time that gives it too. */
+interface Choice {
+  readonly plan: RestorePlan;
+  readonly reachedMs: number;
+}
+
+/** Fails if the nearest moment that all data reaches is far from the wanted one. */
 export async function planOfTime(
   wantedMs: number,
   input: PlanInput,
   list: () => Promise<Listing | undefined>,
 ): Promise<Result<RestorePlan, string>> {
-  const { name, app } = input;
   if (wantedMs > Date.now()) return failure(`${new Date(wantedMs).toISOString()} is in the future. Times are in UTC`);
 
+  const chosen = await chooseMoment(wantedMs, input, list);
+  if (!chosen.ok) return chosen;
+
+  const { plan, reachedMs } = chosen.value;
+  const time = new Date(reachedMs).toISOString();
+  const way = plan.point === undefined ? `--at ${time}` : `--point ${pointNameOf(plan.point.number)}`;
+  const advice = `To go there: selfman apps restore ${input.name} ${way}`;
+
+  if (wantedMs - reachedMs > Math.max(overshootMsMax, overshootShareMax * (Date.now() - wantedMs)))
+    return failure(`the last moment before that time to which all its data can go is ${time}. ${advice}`);
+
+  return hasPartRestoreIn(reachedMs, wantedMs, plan, input)
+    ? failure(`a part of it was restored after ${time}, the last moment to which all its data can go. ${advice}`)
+    : success(plan);
+}
+
+/** Whether that moment has data which the restore of one part has discarded before the wanted time. */
+function hasPartRestoreIn(fromMs: number, toMs: number, { point }: RestorePlan, input: PlanInput): boolean {
+  // No point is taken during a restore, but a volume may get a backup.
+  const ends = input.sets.flatMap(({ restore }) =>
+    point === undefined && restore?.aliveMs && !restore.workflow ? restore.aliveMs + restoreAliveMs : [],
+  );
+
+  return [...(pointsIn(input).partRestores ?? []), ...ends].some((atMs) => fromMs < atMs && atMs <= toMs);
+}
+
+/** Databases and stores reach any time, and folders only their points and backups. So those decide. */
+async function chooseMoment(
+  wantedMs: number,
+  input: PlanInput,
+  list: () => Promise<Listing | undefined>,
+): Promise<Result<Choice, string>> {
+  const { name, app } = input;
   const release = releaseAt(input, wantedMs);
   if (release === undefined)
     return failure(`${name} keeps no release from that time. selfman apps ${name} --releases lists them`);
@@ -44,11 +92,12 @@ export async function planOfTime(
 
   // Whatever was saved before a restore may be what that has discarded.
   const restore = restoreBefore(wantedMs, input);
-  const sinceMs = restore?.endedMs ?? Number.NEGATIVE_INFINITY;
-  if (restore !== undefined && Math.max(atMs, point?.atMs ?? atMs) < sinceMs)
-    return planOfTime(restore.toMs, input, async () => listing);
+  if (restore !== undefined && Math.max(atMs, point?.atMs ?? atMs) < restore.endedMs) {
+    const earlier = await chooseMoment(restore.toMs, input, async () => listing);
+    return earlier.ok ? success({ plan: earlier.value.plan, reachedMs: restore.endedMs }) : earlier;
+  }
 
-  if (point !== undefined && point.atMs >= atMs) return planOfPoint(point, input);
+  if (point !== undefined && point.atMs >= atMs) return choiceOf(planOfPoint(point, input), point.atMs);
 
   const lacking = folders.find((_, i) => backups[i] === undefined);
   if (lacking !== undefined)
@@ -56,12 +105,15 @@ export async function planOfTime(
       `${lacking.name} has neither a backup nor a complete restore point up to that time. See selfman points ${name} and selfman backups`,
     );
 
-  const nearest = folders.map((folder, i) => {
-    const earlier = backupOf(folder, atMs, listing!, input.reports);
+  const chosen = folders.map((folder, i) =>
+    firstWith(atMs, backups[i]!, (toMs) => backupOf(folder, toMs, listing!, input.reports)),
+  );
+  const reachedMs = Math.min(wantedMs, ...backups.map((backup) => Math.max(backup!.toMs, backup!.untilMs)));
+  return choiceOf(planOfBackups(atMs, chosen, input), reachedMs);
+}
 
-    return earlier === undefined || earlier.untilMs < sinceMs ? backups[i]! : nearerOf(backups[i]!, earlier, atMs);
-  });
-  return planOfBackups(atMs, nearest, input);
+function choiceOf(plan: Result<RestorePlan, string>, reachedMs: number): Result<Choice, string> {
+  return plan.ok ? success({ plan: plan.value, reachedMs }) : plan;
 }
 
 /** No client has seen the data that an automatic undo has discarded, so only its exact time selects that. */
@@ -79,43 +131,61 @@ function restoreBefore(atMs: number, input: PlanInput): PastRestore | undefined 
   return pointsIn(input).restores?.findLast(({ endedMs, toMs }) => endedMs <= atMs && toMs < endedMs);
 }
 
-/** Another volume may have set the moment to an earlier one than that of the last backup. */
-function nearerOf(last: Backup, earlier: Backup, atMs: number): Backup {
-  return Math.abs(gapMsOf(earlier, atMs)) < Math.abs(gapMsOf(last, atMs)) ? earlier : last;
-}
+/** Returns the first backup with all files of a moment, which another volume may have set. So no row lacks its file. */
+function firstWith(atMs: number, last: Backup, backupUpTo: (toMs: number) => Backup | undefined): Backup {
+  const earlier = backupUpTo(last.toMs - 1);
 
-function gapMsOf({ toMs, untilMs }: Backup, atMs: number): number {
-  return toMs > atMs ? toMs - atMs : Math.min(0, untilMs - atMs);
+  return earlier !== undefined && earlier.untilMs >= atMs ? firstWith(atMs, earlier, backupUpTo) : last;
 }
 
 function planOfBackups(atMs: number, backups: readonly Backup[], input: PlanInput): Result<RestorePlan, string> {
-  const { app, sets, repository } = input;
+  const { app, sets } = input;
   const release = releaseAt(input, atMs);
   if (release === undefined) return failure(`${app.name} keeps no release from the time of its backups`);
 
   const parts: PlannedPart[] = [];
   const uncovered: Uncovered[] = [];
   for (const data of dataOf(app, release)) {
-    const { kind, name } = data;
-    const backup = backups.find((one) => one.name === name);
-    const obstacles = {
-      folder: () => (backup ? undefined : { reason: 'it has no backup from that time' }),
-      database: () => obstacleOf(setOf(data, sets), app, repository, input.reports),
-      store: () => storeObstacleOf(repository),
-    };
-
-    const obstacle = obstacles[kind]();
-    if (obstacle !== undefined) uncovered.push({ ...data, reason: obstacle.reason });
+    const part = partAt(data, atMs, backups, input);
+    if (part !== undefined) parts.push(part);
+    else if (data.kind !== 'store' && setOf(data, sets) === undefined)
+      uncovered.push({ ...data, reason: 'it was deleted' });
     else
-      parts.push(
-        kind === 'folder' ? { kind, name, snapshot: backup!.id, gapMs: gapMsOf(backup!, atMs) } : { kind, name, atMs },
+      return failure(
+        `${data.name} has no backup from that time on a peer that answers. See selfman points ${app.name}`,
       );
   }
 
-  const reasons = uncovered.map(({ name, reason }) => `${name} cannot be restored, because ${reason}`);
+  const ahead = release === app.live ? aheadIn(app, backups) : undefined;
   return parts.length > 0
-    ? success({ atMs, release, ahead: release === app.live ? aheadIn(app, backups) : undefined, parts, uncovered })
-    : failure(reasons.join('. ') || `${app.name} had no data then`);
+    ? success({ atMs, release, ahead, parts, uncovered })
+    : failure(`${app.name} had no data then`);
+}
+
+/** Returns undefined if no backup can have that time. Those of the repository are searched only by the restore. */
+function partAt(data: Data, atMs: number, backups: readonly Backup[], input: PlanInput): PlannedPart | undefined {
+  const { kind, name } = data;
+  const { reports, repository, localStores, peers } = input;
+  const hasRepository = repository?.dueMs !== undefined;
+
+  if (kind === 'folder') {
+    const backup = backups.find((one) => one.name === name);
+    return backup && { kind, name, snapshot: backup.id, gapMs: Math.max(0, backup.toMs - atMs) };
+  }
+
+  if (kind === 'store') {
+    const hasTime = ({ id, peer, fromVersion, toVersion }: StoreBase): boolean =>
+      peers.get(peer) === true &&
+      timeOfVersion(fromVersion) < atMs &&
+      (id === localStores!.current || atMs < timeOfVersion(toVersion));
+    return hasRepository || localStores?.bases.some(hasTime) ? { kind, name, atMs } : undefined;
+  }
+
+  const set = setOf(data, input.sets);
+  const hosts = [...reports.values()].filter(({ peer }) => peers.get(peer));
+  const isLocal = set !== undefined && localHolderOf(set, { atMs }, hosts) !== undefined;
+  const hasOthers = hasRepository || hosts.some(({ hasBackupFolder }) => hasBackupFolder);
+  return set !== undefined && (isLocal || hasOthers) ? { kind, name, atMs, isLocal } : undefined;
 }
 
 /** POINT-4: a service keeps the image of a failed release, unless its volume gets a backup from before that. */
@@ -132,10 +202,10 @@ function backupOf(folder: KeptFiles, atMs: number, listing: Listing, reports: Re
   const chosen = chooseFolderBackup({ name, owners: [id, ...ancestors], atMs }, listing);
   if (!chosen.ok) return undefined;
 
-  const { sequence, data, toMs } = chosen.value;
+  const { sequence, data, toMs, wholeMs = toMs } = chosen.value;
   const saved = reports.get(primary)?.volumes?.[id]?.repository;
   const isLast = data === id && sequence !== undefined && saved?.sequence === sequence;
-  return { ...chosen.value, untilMs: Math.max(toMs, (isLast && saved.savedMs) || toMs) };
+  return { ...chosen.value, untilMs: isLast && (saved.savedMs ?? 0) > toMs ? saved.savedMs! : wholeMs };
 }
 
 /** Returns the release of the last deployment, rollback or restore up to a time. */

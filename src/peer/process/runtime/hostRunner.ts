@@ -223,6 +223,7 @@ export class HostRunner implements Runner {
     const { assignments, standby = [], routes, recipients, endpoints, isCut, isLeaving, images = [] } = order;
     this.#followed = order;
     this.data.specs = order.data ?? [];
+    this.data.hasStores = order.hasStores === true;
 
     const tasks = { tasks: this.#tasksOf(assignments), standby: this.#tasksOf(standby) };
     this.#tasks = new Map(tasks.tasks.map((task) => [nameOf(task), task]));

@@ -21,6 +21,8 @@ export class RunnerData {
   pinned: RunnerReport['pinned'];
   volumes: RunnerReport['volumes'];
   databases: RunnerReport['databases'];
+  /** See `RunnerOrder`. */
+  hasStores = false;
   /** Called after the specs, the members or the state of a copy have changed. */
   onChange: () => void = () => undefined;
 

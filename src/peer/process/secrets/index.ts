@@ -1,5 +1,6 @@
 /** The secrets and variables of applications and of their releases. */
 
+export { withNewestDatabasePasswords } from './databasePasswords.ts';
 export { GeneratedSecrets } from './generatedSecrets.ts';
 export {
   differingSecrets,

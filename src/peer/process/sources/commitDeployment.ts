@@ -103,9 +103,13 @@ export class CommitDeployment {
     for (const line of planned.notes) log.addLine(line);
 
     const preview = { lifeMs: isPull(this.#target) ? previewLifeMs : undefined };
-    const mayLeaveData = isPull(this.#target) || this.#attemptIn(source)!.consent?.mayLeaveData === true;
+    const { consent } = this.#attemptIn(source)!;
+    const losses = {
+      mayLeaveData: isPull(this.#target) || consent?.mayLeaveData === true,
+      mayLackPoint: consent?.mayLackPoint,
+    };
     const secrets = await this.#secretsOf(source, planned.deployment.secrets);
-    const request = { ...planned.deployment, secrets, preview, mayLeaveData, by: requesterOf(this.#target) };
+    const request = { ...planned.deployment, secrets, preview, ...losses, by: requesterOf(this.#target) };
     const done = await apps.deployInTurn(app, request, { print: async (piece) => log.print(piece), left }, this.#turn);
     if (done.ok) {
       await this.#noteValues(Object.keys(planned.deployment.secrets?.values ?? {}).slice(-valueNamesMax));

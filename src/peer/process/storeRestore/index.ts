@@ -1,5 +1,6 @@
 /** Restores of the store from the repository. */
 
+export { AllStoreBackups } from './allStoreBackups.ts';
 export { componentRestore } from './componentRestore.ts';
 export { parseRestoreRequest, type RestoreRequest } from './restoreRequest.ts';
 export { writeRows } from './rowWriter.ts';

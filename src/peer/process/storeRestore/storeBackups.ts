@@ -18,6 +18,8 @@ export interface SavedKeysQuery {
   readonly atMs: number;
   /** The last version, if that lies within the millisecond. */
   readonly version?: number | undefined;
+  /** The local backups come before the repository. Otherwise they count only without one. */
+  readonly prefersLocal?: boolean | undefined;
   selects(key: Key): boolean;
 }
 

@@ -33,6 +33,8 @@ export interface StoreRestoreInput {
   readonly atMs: number;
   /** That of a restore point. */
   readonly version?: number | undefined;
+  /** See `SavedKeysQuery`. */
+  readonly prefersLocal?: boolean;
 }
 
 interface State {
@@ -152,6 +154,7 @@ export class StoreRestore {
       store: input.from,
       atMs: input.atMs,
       version: input.version,
+      prefersLocal: input.prefersLocal,
       selects: (key: string) => source.has(key),
     };
 

@@ -153,7 +153,7 @@ async function stopApp({ seal }: UpdateParts, tx: RecordTransaction, context: Co
 /** OPS-1: from the hold of this point on, the databases refuse clients. */
 async function save(parts: UpdateParts, context: Run): Promise<Partial<State>> {
   await whenAtRest(parts.apps, context);
-  const taken = await new PointTaker(parts, { app: context.input.app, isPatient: true }, context).take();
+  const taken = await new PointTaker(parts, { app: context.input.app, awaits: 'all' }, context).take();
 
   const [lacking] = taken.uncovered;
   if (lacking !== undefined) throw new Error(`${lacking.name} is in no restore point, because ${lacking.reason}`);

@@ -3,6 +3,7 @@ import {
   type App,
   cronObstacle,
   dataNameOf,
+  dataOf,
   hasSameImage,
   idOfSet,
   isCircumstance,
@@ -28,7 +29,7 @@ import {
 import { systemRecords } from '../../../store/records/index.ts';
 import { whenAnswered } from '../data/index.ts';
 import { existing } from '../hosting/index.ts';
-import { copyPlan, dataOf, type RestorePlan, StagedPart, whenAtRest } from '../points/index.ts';
+import { copyPlan, type RestorePlan, StagedPart, whenAtRest } from '../points/index.ts';
 import { type RunContext, rehearsalNameOf, waitPollMs, whenFree } from '../workflows/index.ts';
 import { liveStartMsMax, newStartMsMax, rehearsalSettleMs, stopMsMax } from './limits.ts';
 import { majorChangesOf } from './majorChanges.ts';

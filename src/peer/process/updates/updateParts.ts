@@ -2,7 +2,7 @@ import type { PeerFetch } from '../../../management/httpApi/client/index.ts';
 import type { StatusReport } from '../../../management/httpApi/index.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import type { HostedApps } from '../hosting/index.ts';
-import type { PlanCopyParts, RestorePoints } from '../points/index.ts';
+import type { PlanCopyParts, PointTakerParts, RestorePoints } from '../points/index.ts';
 import type { HostRunner } from '../runtime/index.ts';
 import { peerRequestMsMax } from './limits.ts';
 
@@ -15,7 +15,7 @@ export interface UpdateHost {
   status(): Promise<Pick<StatusReport, 'peers'>>;
 }
 
-export interface UpdateParts extends UpdateHost, PlanCopyParts {
+export interface UpdateParts extends Omit<PointTakerParts, 'backups'>, UpdateHost, PlanCopyParts {
   readonly seal: SecretSeal;
   points(): Pick<RestorePoints, 'planOfNow'>;
   /** Makes this peer read the records of applications and data at once. */

@@ -76,7 +76,9 @@ export class UpgradedDatabase {
 
       const standbys = copies.filter((peer) => peer !== primary && reports.has(peer)).map(stateOn);
       const doFollow = standbys.every((state) => state?.role === 'standby' && state.lineage === lineage);
-      if (doFollow && stateOn(archiver)?.hasBase) return 'whole';
+      const { hasBase, local, backup, repository } = stateOn(archiver) ?? {};
+      const isSaved = (backup ?? repository) === undefined ? local?.current?.lineage === lineage : hasBase;
+      if (doFollow && isSaved) return 'whole';
     }
 
     return 'lacking';

@@ -24,6 +24,8 @@ export interface AppState {
   readonly workflows: readonly WorkflowRecord[];
   readonly pending?: readonly PendingChange[] | undefined;
   readonly points?: AppPoints | undefined;
+  /** The ids of the points that restores, copies and rehearsals read, also those of other applications. */
+  readonly pointsInUse?: readonly string[] | undefined;
   readonly olderRestore?: OlderRestore | undefined;
 }
 
@@ -57,8 +59,15 @@ export async function readAppState(tx: RecordTransaction, name: string): Promise
     points,
     sets: [...databases.values(), ...folders.values()].filter(isDataSet),
     workflows: [...all.values()].filter((one) => hasClaimOn(name, one)),
+    pointsInUse: [...all.values()].flatMap(pointsReadBy),
     olderRestore: older?.app === name ? older : undefined,
   };
+}
+
+export function pointsReadBy({ input, state }: WorkflowRecord): readonly string[] {
+  type WithPlan = { readonly plan?: { readonly point?: { readonly id: string } } };
+
+  return [input, state].flatMap((one) => (one as WithPlan | undefined)?.plan?.point?.id ?? []);
 }
 
 function hasClaimOn(name: string, { id, app, step }: WorkflowRecord): boolean {

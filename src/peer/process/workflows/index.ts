@@ -1,7 +1,7 @@
 /** Stored workflows, and the claim that all long operations on an application share. */
 
 export { cancelledBy, idOfRestore, idOfRun, operationsOn } from './appOperations.ts';
-export { type AppState, readAppState } from './appState.ts';
+export { type AppState, pointsReadBy, readAppState } from './appState.ts';
 export { type ChangeKind, claimAgainst, releaseProblemOf, type Waiter, waitProblemOf, whenFree } from './claims.ts';
 export { pendingSilentMsMax, waitPollMs } from './limits.ts';
 export {

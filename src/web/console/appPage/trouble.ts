@@ -28,12 +28,17 @@ export function troubleOf(app: AppReport): Trouble | undefined {
 }
 
 function failedRollout(app: AppReport, rollout: Rollout): Trouble {
-  const { to, phase, reason, notes = [], choice, isSettling } = rollout;
+  const { to, phase, reason, notes = [], choice, isSettling, refusal } = rollout;
+  if (refusal !== undefined) return { title: `v${to} was not begun`, lines: [`${refusal}.`], logPart: undefined };
+
   const kept = Object.entries(app.ahead ?? {}).map(
     ([service, number]) =>
       `${service} keeps the image of v${number}, because that of v${app.release} may refuse its changed volume.`,
   );
   const obstacle = choice?.obstacle === undefined ? '' : `, because ${choice.obstacle}`;
+  const remains = choice?.isUndone
+    ? `What v${to} has changed in the data before its instances began stays.`
+    : `Whatever v${to} has changed in the data stays${obstacle}.`;
 
   return {
     title: phase === 'back' ? `v${to} was taken back` : `v${to} does not start`,
@@ -41,7 +46,7 @@ function failedRollout(app: AppReport, rollout: Rollout): Trouble {
       `${reason}.`,
       ...notes,
       ...(isSettling ? ['Its data is being saved or restored.'] : []),
-      ...(choice === undefined ? [] : [`Whatever v${to} has changed in the data stays${obstacle}.`]),
+      ...(choice === undefined ? [] : [remains]),
       ...kept,
     ],
     logPart: logPartOf(app, rollout),

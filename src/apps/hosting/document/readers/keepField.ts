@@ -1,6 +1,8 @@
+import type { AppPlan } from '../../index.ts';
 import { keptPathsOf, runsCode, type StoredService } from '../../service/index.ts';
 import type { Value } from '../appDocument.ts';
-import type { Advice, OpenService } from '../fieldRow.ts';
+import type { Advice, Open, OpenService } from '../fieldRow.ts';
+import { type FieldValue, listIn } from '../fieldValue.ts';
 import { keptPathsMax, pathLengthMax } from '../limits.ts';
 import { readVolumes } from './containerFields.ts';
 
@@ -45,4 +47,10 @@ export function keepProblem(service: StoredService, others: readonly StoredServi
 
   const other = others.find((one) => !areApart([one, service].flatMap(keptPathsOf)));
   return other && `The services ${other.name} and ${name} keep the same folder. Give each a folder of its own.`;
+}
+
+export function readWithoutPoints(value: FieldValue, plan: Open<Pick<AppPlan, 'withoutPoints'>>): Advice {
+  plan.withoutPoints = listIn(value);
+
+  return plan.withoutPoints === undefined ? 'List the names of services, such as [web].' : undefined;
 }

@@ -25,6 +25,7 @@ export interface FilesAtRest {
   readonly parent: string;
   readonly bytes: number;
   readonly holeBytes?: Snapshot['holeBytes'];
+  readonly wholeMs?: Snapshot['wholeMs'];
   /** They have no later write, in milliseconds since 1970. A dump can have commits up to its end. */
   readonly untilMs: number;
   /** They are not all of the same moment. */
@@ -214,12 +215,12 @@ export class FolderBackups {
     const { name, id: data } = this.#record;
     const start = startSeries(listed, order, Date.now());
 
-    return this.#source.withFiles(signal, ({ parent, bytes, holeBytes, untilMs, isSpread }) => {
+    return this.#source.withFiles(signal, ({ parent, bytes, holeBytes, wholeMs, untilMs, isSpread }) => {
       this.#report({ isSpread }, signal);
 
       // A restore to the time before a mistake must not bring that mistake back.
       const { atMs } = startSeries(listed, order, untilMs);
-      const place = singleSnapshot({ ...start, atMs });
+      const place = { ...singleSnapshot({ ...start, atMs }), wholeMs };
 
       const label: SnapshotLabel = { system: order.system, kind: 'folder', name, data, ...place, bytes, holeBytes };
       return upload(label, parent, [filesName]);

@@ -20,7 +20,7 @@ import {
 import type { BackupFolder } from '../chains/backupFolder.ts';
 import { folderMarkMs } from '../limits.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
-import { folderSource } from '../restore/backupSources.ts';
+import { chainSource } from '../restore/backupSources.ts';
 import { verifyBackup } from '../restore/verification.ts';
 import { standbyNameOf } from '../settings.ts';
 import { type ArchiveOrder, IdleCheck, isAwaited, joinProblems, noReach, repeat } from './archiver.ts';
@@ -236,7 +236,7 @@ export class FolderArchiver {
 
   /** PG-9: older backups go only after this one has been restored. */
   async #replaceOlder({ files, record, signal }: BackupJob, base: BaseBackup): Promise<void> {
-    const source = folderSource(this.#folder, base, { owner: record.id, markMs: this.#reach.toMs });
+    const source = chainSource(base, { owner: record.id, markMs: this.#reach.toMs }, this.#folder);
     await verifyBackup(this.#parts, this.#order, source, signal);
 
     const { keep, everyMs } = this.#settings;

@@ -6,7 +6,7 @@ import type { PointMark } from '../../../hosting/index.ts';
 import { logFolderName } from '../chains/backupChains.ts';
 import type { Gate } from '../gate/gate.ts';
 import { clockSetBackMsMax, knownMarksMax, markMsMax, markPollMs } from '../limits.ts';
-import { archiverPrefix, markNameOf } from '../settings.ts';
+import { archiverPrefix, markNameOf, textOfPosition } from '../settings.ts';
 import { type BackupJob, runBackupProgram } from './backupProgram.ts';
 import { withPrimarySession } from './primarySession.ts';
 import { type EndedTransactions, endedTransactionsIn, hasChanged } from './transactions.ts';
@@ -25,6 +25,7 @@ const timeColumn = 'floor(extract(epoch from now()) * 1000)::float8 as "atMs"';
 const readingQuery = `select ${timeColumn}, pg_current_snapshot()::text as snapshot`;
 /** Commits a transaction that changes no table. Its commit time is later than the result. */
 const markQuery = `select ${timeColumn}, pg_current_xact_id()::text as xid, pg_logical_emit_message(true, 'selfman', '')`;
+const positionQuery = "select (pg_current_wal_flush_lsn() - '0/0')::float8 as position";
 const arrivalQuery = 'select from pg_stat_replication where application_name = $1 and flush_lsn >= $2';
 
 /** Writes a named place into the log. It is on the named standby when this returns. */
@@ -45,7 +46,7 @@ export interface Mark extends Reading {
   readonly xid: number;
 }
 
-/** The last marks of each database. Its two archivers run in one process, and must not take them for changes. */
+/** The last marks of each database. Its archivers run in one process, and must not take them for changes. */
 const knownMarks = new WeakMap<Gate, readonly number[]>();
 
 /** The stream of a database's log into one chain. */
@@ -64,17 +65,29 @@ export class LogStream {
 
   /** Ends only by an error. Another call continues the chain, unless that is broken. */
   async receive(): Promise<never> {
-    const words = ['pg_receivewal', '--synchronous', '--no-loop'];
+    await this.#run('--synchronous', this.#name);
+    throw new Error('the primary has ended the stream of its log');
+  }
+
+  /** Adds the log up to the present to the chain, which needs no stream. Returns the position of its end. */
+  async fetch(): Promise<number> {
+    const position = await withPrimarySession(this.#job, async (client): Promise<number> => {
+      await this.#read(client);
+      return (await client.query(positionQuery)).rows[0].position;
+    });
+
+    // The program ends when it has passed this position.
+    await this.#run(`--endpos=${textOfPosition(position - 1)}`, 'local-backup');
+    return position;
+  }
+
+  #run(option: string, name: string): Promise<void> {
     const onOutput = (text: string): void => {
       this.isBroken ||= isChainBroken(text);
     };
 
-    await runBackupProgram(this.#job, words, {
-      folder: join(this.#job.chain, logFolderName),
-      name: this.#name,
-      onOutput,
-    });
-    throw new Error('the primary has ended the stream of its log');
+    const folder = join(this.#job.chain, logFolderName);
+    return runBackupProgram(this.#job, ['pg_receivewal', option, '--no-loop'], { folder, name, onOutput });
   }
 
   /** Notes a time that the clock of the primary has shown. */
@@ -105,16 +118,8 @@ export class LogStream {
    * and a log that ends earlier is damaged, not idle (PG-8).
    */
   mark(): Promise<Mark> {
-    const { gate } = this.#job.parts;
-
     return withPrimarySession(this.#job, async (client) => {
-      // The time of the mark is rounded down, and must be later than each commit of the reading.
-      const { ended } = await this.#read(client);
-      await pause(2);
-
-      const [{ atMs, xid }] = (await client.query(markQuery)).rows;
-      knownMarks.set(gate, [...(knownMarks.get(gate) ?? []), Number(xid)].slice(-knownMarksMax));
-
+      const mark = await this.#commitMark(client);
       const [{ position }] = (await client.query('select pg_current_wal_flush_lsn() as position')).rows;
 
       const endMs = performance.now() + markMsMax;
@@ -123,7 +128,26 @@ export class LogStream {
         await pause(markPollMs);
       }
 
-      return { atMs, ended, xid: Number(xid) };
+      return mark;
     });
+  }
+
+  /** Like `mark`, for a chain without a stream. */
+  async markAndFetch(): Promise<Mark & { readonly position: number }> {
+    const mark = await withPrimarySession(this.#job, (client) => this.#commitMark(client));
+
+    return { ...mark, position: await this.fetch() };
+  }
+
+  async #commitMark(client: Client): Promise<Mark> {
+    const { gate } = this.#job.parts;
+
+    // The time of the mark is rounded down, and must be later than each commit of the reading.
+    const { ended } = await this.#read(client);
+    await pause(2);
+
+    const [{ atMs, xid }] = (await client.query(markQuery)).rows;
+    knownMarks.set(gate, [...(knownMarks.get(gate) ?? []), Number(xid)].slice(-knownMarksMax));
+    return { atMs, ended, xid: Number(xid) };
   }
 }

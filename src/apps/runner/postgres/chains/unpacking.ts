@@ -1,4 +1,4 @@
-import { copyFile, mkdir, rm, stat, writeFile } from 'node:fs/promises';
+import { constants, copyFile, mkdir, open, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { extract, type ReadEntry } from 'tar';
 import { privateDirectoryMode, spaceOf } from '../../machine/index.ts';
@@ -35,7 +35,7 @@ export async function unpackBackup(base: string, chain: string, directory: strin
 
   await extractFiles(join(base, 'base.tar'), directory);
   await extractFiles(join(base, 'pg_wal.tar'), log);
-  await copyFile(join(base, manifestName), join(directory, manifestName));
+  await withPlainFile(join(base, manifestName), (file) => copyFile(file, join(directory, manifestName)));
 
   const major = Number(await readNote(join(directory, 'PG_VERSION')));
   const first = /\(file ([0-9A-F]{24})\)/.exec((await readNote(join(directory, 'backup_label'))) ?? '')?.[1];
@@ -66,11 +66,19 @@ async function extractFiles(file: string, cwd: string): Promise<void> {
   checkRoom(cwd, (await stat(file)).size);
 
   const filter = (_path: string, { type }: ReadEntry): boolean => type === 'File' || type === 'Directory';
-  await extract({ file, cwd, filter, strict: true, preserveOwner: false, maxReadSize: 2 ** 20 }).catch(
-    (error: Error) => {
-      throw new Error(`${file} cannot be unpacked: ${error.message}`);
-    },
-  );
+  const options = { cwd, filter, strict: true, preserveOwner: false, maxReadSize: 2 ** 20 };
+
+  await withPlainFile(file, (opened) => extract({ ...options, file: opened })).catch((error: Error) => {
+    throw new Error(`${file} cannot be unpacked: ${error.message}`);
+  });
+}
+
+/** PG-13: a program of an image has written the file, and may have left a link to any file of the machine. */
+async function withPlainFile(path: string, use: (opened: string) => Promise<void>): Promise<void> {
+  await using file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
+  if (!(await file.stat()).isFile()) throw new Error(`${path} is no file`);
+
+  await use(`/dev/fd/${file.fd}`);
 }
 
 async function copyLog(from: string, to: string, first: string): Promise<void> {
@@ -85,7 +93,8 @@ async function copyLog(from: string, to: string, first: string): Promise<void> {
     checkRoom(to, segmentBytes);
 
     // The archiver may have completed the segment meanwhile.
-    const copy = (source: string): Promise<void> => copyFile(join(from, source), join(to, finalName));
+    const copy = (source: string): Promise<void> =>
+      withPlainFile(join(from, source), (file) => copyFile(file, join(to, finalName)));
     await copy(name).catch(() => copy(finalName));
   }
 }

@@ -29,6 +29,22 @@ export async function applyLogin(server: PostgresServer, image: ServerImage, sig
   });
 }
 
+/** Gives the superuser of the image the present password of its service. The backup may have one that was replaced. */
+export async function applyPassword(server: PostgresServer, image: ServerImage, signal: AbortSignal): Promise<void> {
+  const role = (await variableOf(image, 'POSTGRES_USER', signal)) || 'postgres';
+  const password = await variableOf(image, 'POSTGRES_PASSWORD', signal);
+  if (!password) return;
+
+  await server.withSession(server.maintenance, async (client) => {
+    const { rowCount } = await client.query('select from pg_roles where rolname = $1', [role]);
+    if (rowCount === 0) return;
+
+    // The log would show the password after an error.
+    await client.query('set log_min_error_statement = panic');
+    await client.query(`alter role ${client.escapeIdentifier(role)} password ${client.escapeLiteral(password)}`);
+  });
+}
+
 /** As in the official image, `NAME_FILE` may name a file with the value. */
 async function variableOf(image: ServerImage, name: string, signal: AbortSignal): Promise<string | undefined> {
   const file = image.variables[`${name}_FILE`];

@@ -9,7 +9,7 @@ import { baseBackupPollMs, logUploadMs } from '../limits.ts';
 import { type BackupList, permittedGroups, type Target, withoutMisdated } from './backupChoice.ts';
 import {
   type BackupSource,
-  folderSource,
+  chainSource,
   repositorySource,
   type SnapshotPair,
   withFileProcess,
@@ -78,7 +78,7 @@ async function listFolder(folder: BackupFolder, { name, owners }: RestoreSource,
 
   const backups = chains.flatMap((chain) => {
     const owner = own.includes(chain) ? owners[0]! : chain.owner;
-    return chain.bases.map((base) => folderSource(folder, base, { ...chain, owner }));
+    return chain.bases.map((base) => chainSource(base, { ...chain, owner }, folder));
   });
   return { backups, problem: undefined };
 }

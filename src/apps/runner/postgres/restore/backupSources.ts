@@ -11,16 +11,17 @@ import { FileProcess } from '../chains/fileProcess.ts';
 import { checkRoom, type Unpacked } from '../chains/unpacking.ts';
 import type { BackupRange } from './backupChoice.ts';
 
-/** A base backup with its log, in the backup folder or in the repository. */
+/** A base backup with its log, on this peer, in the backup folder or in the repository. */
 export interface BackupSource extends BackupRange {
   /** Creates a data directory. Its parent must be private, and is used for temporary files. */
   unpack(directory: string, signal: AbortSignal): Promise<Unpacked>;
 }
 
-export function folderSource(
-  folder: BackupFolder,
+/** `folder`: the backup folder, unless the chain is a local one. */
+export function chainSource(
   { chain, path, atMs, sequence }: BaseBackup,
   { owner, markMs }: Pick<Chain, 'owner' | 'markMs'>,
+  folder?: Pick<BackupFolder, 'whileAnswering'>,
 ): BackupSource {
   return {
     id: basename(chain),
@@ -30,7 +31,9 @@ export function folderSource(
     fromMs: atMs,
     toMs: markMs !== undefined && markMs >= atMs ? markMs : undefined,
     unpack: (directory, signal) =>
-      withFileProcess([signal, folder.whileAnswering], (files) => files.unpackBackup(path, chain, directory)),
+      withFileProcess([signal, folder?.whileAnswering ?? signal], (files) =>
+        files.unpackBackup(path, chain, directory),
+      ),
   };
 }
 

@@ -16,9 +16,10 @@ import { hasDirectory, Promotion } from '../dataDirectories.ts';
 import { ImageHome } from '../image/imageHome.ts';
 import { removeOutsideAccess } from '../image/outsideAccess.ts';
 import { keepOwnPasswords } from '../image/ownPasswords.ts';
-import { applyLogin } from '../image/restoredLogin.ts';
+import { applyLogin, applyPassword } from '../image/restoredLogin.ts';
 import { takeSystemSettings } from '../image/systemSettings.ts';
 import { restoreAttemptsMax } from '../limits.ts';
+import { searchLocalBackups } from '../local/localSearch.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import type { PostgresServer } from '../postgresServer.ts';
 import { withScratchFolder } from '../scratchFolder.ts';
@@ -84,24 +85,55 @@ export class Restorer {
   }
 }
 
-/** If a backup fails, another one with the same time is tried. The error is that of the first. */
 async function restoreLineage(job: RestoreJob): Promise<RestoreOutcome> {
-  const { parts, order, restore, target, folder, signal } = job;
+  const { parts, order, restore, folder, signal } = job;
   await parts.context.machine.isAlone;
   if (hasDirectory(folder.own, restore.lineage))
     return { problem: '', ...JSON.parse((await readNote(join(folder.base, outcomeName))) ?? '{}') };
   if (restore.upgradesTo !== undefined) return upgradeLineage(job, restore.upgradesTo);
 
+  const { local } = sourceOfRestore(order.record);
+  if (local === undefined) return restoreFromBackups(job);
+
+  return restoreFromLocal(job).catch((error: Error) => {
+    signal.throwIfAborted();
+    if (local === 'only') throw error;
+
+    return restoreFromBackups(job);
+  });
+}
+
+async function restoreFromLocal(job: RestoreJob): Promise<RestoreOutcome> {
+  const { parts, order, restore, signal } = job;
+  const backups = await searchLocalBackups(parts.context.stores, sourceOfRestore(order.record), restore, signal);
+
+  return restoreFromAny(backups, job);
+}
+
+async function restoreFromBackups(job: RestoreJob): Promise<RestoreOutcome> {
+  const { parts, order, restore, target, signal } = job;
   const source = sourceOfRestore(order.record);
   const found = await searchBackups(parts.places, source, target, signal);
-  const candidates =
+  const chosen =
     restore.point === undefined
       ? chooseBackups(found, source, target)
       : chooseBackupsOfPoint(found, source, restore.atMs);
-  const chosen = candidates.slice(0, restoreAttemptsMax);
 
+  return restoreFromAny(chosen, job).catch((failure: Error) => {
+    if (!(failure instanceof GapError)) throw failure;
+
+    const later = found.backups.filter(({ owner, fromMs }) => owner === chosen[0]!.owner && fromMs > restore.atMs);
+    const next = later.length === 0 ? '' : ` or ${timeText(Math.min(...later.map(({ fromMs }) => fromMs)))}`;
+    throw new Error(`${failure.message}${next}${found.problem === undefined ? '' : `. Also, ${found.problem}`}`);
+  });
+}
+
+/** If a backup fails, another one with the same time is tried. The error is that of the first. */
+async function restoreFromAny(backups: readonly BackupSource[], job: RestoreJob): Promise<RestoreOutcome> {
+  const { parts, order, signal } = job;
   let failure: Error | undefined;
-  for (const backup of chosen) {
+
+  for (const backup of backups.slice(0, restoreAttemptsMax)) {
     try {
       return await restoreFrom(backup, job);
     } catch (error) {
@@ -113,11 +145,8 @@ async function restoreLineage(job: RestoreJob): Promise<RestoreOutcome> {
       failure ??= error as Error;
     }
   }
-  if (!(failure instanceof GapError)) throw failure;
 
-  const later = found.backups.filter(({ owner, fromMs }) => owner === chosen[0]!.owner && fromMs > restore.atMs);
-  const next = later.length === 0 ? '' : ` or ${timeText(Math.min(...later.map(({ fromMs }) => fromMs)))}`;
-  throw new Error(`${failure.message}${next}${found.problem === undefined ? '' : `. Also, ${found.problem}`}`);
+  throw failure;
 }
 
 /** A failover breaks the copy off, and the next attempt finds the same commits on the new primary. */
@@ -187,5 +216,6 @@ async function adopt(
   const changes = restoresCopy(record, backup.owner) ? { disabled: await removeOutsideAccess(server) } : {};
 
   if (sourceOfRestore(record).name !== record.name) await applyLogin(server, home.image, signal);
+  else await applyPassword(server, home.image, signal);
   return changes;
 }
