@@ -36,7 +36,7 @@ export const slowTests = [
   'src/sdk/appSdk/testing/simulateApp.test.ts',
   'src/simulator/checks/{linearizability,linearizationSearch}.test.ts',
   'src/simulator/{crossing,degrees,growth,heldMove,readIndex,regressions,replicaTarget,run,script,scrubbing,twoPhase}.test.ts',
-  'src/simulator/hosting/{contract,hostingRun,rareSequences,checks/checks,workflowFaults/workflowRun}.test.ts',
+  'src/simulator/hosting/{contract,hostingRun,rareSequences,undo,checks/checks,workflowFaults/workflowRun}.test.ts',
   'src/simulator/interactive/interactiveRings.test.ts',
   'src/simulator/quarantine/quarantineRun.test.ts',
   'src/simulator/workloads/{merges,splits}.test.ts',

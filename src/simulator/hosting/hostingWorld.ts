@@ -19,6 +19,7 @@ import { Scheduler, useVirtualGlobals, VirtualProcess } from '../../sdk/virtualT
 import { systemRecords } from '../../store/records/index.ts';
 import { Stage } from '../models/index.ts';
 import { BackupModel } from './backups/backupModel.ts';
+import type { ChainModel } from './backups/chainModel.ts';
 import { RepositoryModel } from './backups/repositoryModel.ts';
 import { Clocks } from './clocks.ts';
 import { Ledger } from './ledger.ts';
@@ -78,6 +79,11 @@ export class HostingWorld implements Surroundings {
     this.history = new KeyHistory(this.keys);
     this.runWatch = new RunWatch(this.log);
     this.imageWatch = new ImageWatch(this.ledger.writes, this.log);
+  }
+
+  /** The backups of databases, off-site and on each machine. */
+  get backupPlaces(): readonly ChainModel[] {
+    return [this.backups, ...this.machines.map(({ localBackups }) => localBackups)];
   }
 
   /** These methods return the records as they are stored now. */

@@ -121,3 +121,7 @@ export const plainSeedStride = 3;
 /** One in this many seeds with a volume ends with more failing deployments than any bound of points allows. */
 export const failingSeedStride = 8;
 export const failingPushes = 12;
+/** The time for a local base backup, as a share of that for an upload. */
+export const localBaseShare = 0.25;
+/** The share of the commands with `--without-point`. */
+export const hastyShare = 0.1;

@@ -7,6 +7,7 @@ import type { ProgramHost } from '../../peer/process/maintenance/index.ts';
 import { type Scheduler, VirtualProcess } from '../../sdk/virtualTime/index.ts';
 import type { Stage } from '../models/index.ts';
 import type { BackupModel } from './backups/backupModel.ts';
+import { ChainModel } from './backups/chainModel.ts';
 import type { RepositoryModel } from './backups/repositoryModel.ts';
 import type { Clocks } from './clocks.ts';
 import { DiskSpace } from './diskSpace.ts';
@@ -36,6 +37,7 @@ export interface Surroundings extends Backend {
   readonly imageWatch: ImageWatch;
   readonly clocks: Clocks;
   readonly hasVolume: boolean;
+  readonly hasBackups: boolean;
   readonly isQuiet: boolean;
   readonly failureShare: number;
   /** The space of the points of the volume, on each copy. */
@@ -69,6 +71,7 @@ export class Machine {
   /** Its disk, by the ids of the data. */
   readonly logs = new Map<string, DatabaseFiles>();
   readonly folders = new Map<string, FolderFiles>();
+  readonly localBackups: ChainModel;
   readonly #world: Surroundings;
   readonly #random: Random;
   /** The process in which it waits for a restart. */
@@ -79,6 +82,7 @@ export class Machine {
     this.name = name;
     this.#world = world;
     this.#random = random;
+    this.localBackups = new ChainModel(world.ledger);
     this.#supervisor = new VirtualProcess(name, world.scheduler, random.fork());
 
     this.directory = join(world.directory, name);

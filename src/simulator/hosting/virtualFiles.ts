@@ -6,7 +6,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { replaceInSimulation } from '../../sdk/virtualTime/index.ts';
 import { diskBytes } from './limits.ts';
 
-const names = ['appendFile', 'mkdir', 'mkdtemp', 'readdir', 'readFile', 'rename', 'rm', 'writeFile'] as const;
+const names = ['appendFile', 'mkdir', 'mkdtemp', 'readdir', 'readFile', 'rename', 'rm', 'stat', 'writeFile'] as const;
 
 /** Returns the function that ends this use. */
 export function useVirtualFiles(freeBytesOn: (machine: string) => number): () => void {

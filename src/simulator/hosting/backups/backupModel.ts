@@ -1,88 +1,19 @@
 import type { KeptFiles, RepositoryOrder } from '../../../apps/hosting/index.ts';
 import { type RepositoryState, singleSnapshot, startSeries } from '../../../management/backup/index.ts';
-import type { Disk } from '../../models/index.ts';
 import type { Ledger } from '../ledger.ts';
+import { ChainModel } from './chainModel.ts';
 import type { RepositoryModel } from './repositoryModel.ts';
 
-/** A base backup with the commits after it. Times are in milliseconds since 1970. */
-interface Chain {
-  /** The name of its database. */
-  readonly name: string;
-  readonly beganMs: number;
-  log: readonly number[];
-  length: number;
-  /** A recovery follows the last timeline, even if an earlier one has more commits. */
-  timeline: number;
-  /** It has all commits up to this time, although no later one shows that. */
-  closedMs?: number;
-}
-
-/** Models the backups that runners make: a chain for each lineage of a database, and snapshots of folders. */
-export class BackupModel {
+/** Models the off-site backups that runners make: those of databases, and snapshots of folders. */
+export class BackupModel extends ChainModel {
   /** The time in which the first backup of a lineage arrives. */
   uploadMs = 0;
   readonly #repository: RepositoryModel;
-  readonly #ledger: Ledger;
-  readonly #chains = new Map<string, Chain>();
   readonly #files = new Map<string, readonly number[]>();
 
   constructor(ledger: Ledger, repository: RepositoryModel) {
+    super(ledger);
     this.#repository = repository;
-    this.#ledger = ledger;
-  }
-
-  /** Returns when the base backup of a lineage was written. */
-  beganMsOf(lineage: string): number | undefined {
-    return this.#chains.get(lineage)?.beganMs;
-  }
-
-  has(lineage: string, entry: number): boolean {
-    const { log = [], length = 0 } = this.#chains.get(lineage) ?? {};
-
-    return log.slice(0, length).includes(entry);
-  }
-
-  /** `nowMs`: on the clock of the primary. */
-  archive(name: string, { lineage, log, timeline }: Disk, nowMs: number): void {
-    const chain = this.#chains.get(lineage) ?? { name, beganMs: nowMs, log, length: 0, timeline };
-    this.#chains.set(lineage, chain);
-    if (timeline <= chain.timeline && log.length <= chain.length) return;
-
-    chain.log = log;
-    chain.length = log.length;
-    chain.timeline = timeline;
-  }
-
-  /** Notes that the chain has the whole log of a primary that has refused clients since `closedMs`. */
-  close(lineage: string, closedMs: number): void {
-    const chain = this.#chains.get(lineage)!;
-
-    // A former archiver that wakes takes nothing from the backups of its successor.
-    chain.closedMs = Math.max(chain.closedMs ?? closedMs, closedMs);
-  }
-
-  /** Returns the commits up to a time, or all. `incomplete`: no later one is saved, so some may be missing. */
-  read(name: string, atMs = Number.POSITIVE_INFINITY): number[] | 'too early' | 'incomplete' {
-    const chain = this.#chainsAt(name, atMs).at(-1);
-    if (chain === undefined) return 'too early';
-
-    const saved = chain.log.slice(0, chain.length);
-    const end = saved.findIndex((entry) => this.#ledger.timeOf(entry) > atMs);
-    if (end >= 0) return saved.slice(0, end);
-
-    return atMs === Number.POSITIVE_INFINITY || atMs <= (chain.closedMs ?? 0) ? saved : 'incomplete';
-  }
-
-  /** Returns the commits up to the first mark of a restore point. It tries each chain. */
-  readPoint(name: string, point: string): number[] | 'too early' | 'incomplete' {
-    const chains = this.#chainsAt(name, Number.POSITIVE_INFINITY);
-
-    for (const { log, length } of chains) {
-      const end = log.findIndex((entry) => this.#ledger.marks.get(entry) === point);
-      if (end >= 0 && end < length) return log.slice(0, end);
-    }
-
-    return chains.length === 0 ? 'too early' : 'incomplete';
   }
 
   saveFolder(
@@ -100,10 +31,6 @@ export class BackupModel {
   /** Returns the writes in the snapshot of a folder. */
   readFolder(snapshot: string): number[] {
     return [...this.#files.get(snapshot)!];
-  }
-
-  #chainsAt(name: string, atMs: number): readonly Chain[] {
-    return [...this.#chains.values()].filter((one) => one.name === name && one.beganMs <= atMs);
   }
 }
 

@@ -50,15 +50,15 @@ export class DataChecks {
   }
 
   #checkUndo({ undoMs }: Restore, ended: string): void {
-    const { ledger, backups, clocks, log } = this.#world;
+    const { ledger, backupPlaces, clocks, log } = this.#world;
     const last = ledger.lastOf(ended);
     if (undoMs === undefined || last === undefined) return;
 
-    const saved = backups.read(databaseName, undoMs);
+    const saved = backupPlaces.map((place) => place.read(databaseName, undoMs));
     const entry = last.log[last.position - 1]!;
-    if (typeof saved !== 'string' && saved.includes(entry)) return;
+    if (saved.some((one) => typeof one !== 'string' && one.includes(entry))) return;
 
-    if (clocks.differ && backups.has(ended, entry))
+    if (clocks.differ && backupPlaces.some((place) => place.has(ended, entry)))
       log.noteLimit('PG-19: with clocks that differ, the time that undoes a restore selects other commits');
     else log.violate('PG-19: the time that undoes a restore lacks a commit that was acknowledged');
   }

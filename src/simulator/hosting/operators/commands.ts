@@ -50,9 +50,12 @@ type Progress = Result<'running' | 'done', string>;
 export class Commands {
   readonly #world: HostingWorld;
   readonly #endMs: number;
+  /** The requester of deployments and of the restores of the application. */
+  readonly #changer: { readonly by: string; readonly mayLackPoint?: true };
 
-  /** The operator presses Ctrl-C after `patienceMs`. */
-  constructor(world: HostingWorld, patienceMs: number) {
+  /** The operator presses Ctrl-C after `patienceMs`. `isHasty`: with `--without-point`. */
+  constructor(world: HostingWorld, patienceMs: number, isHasty = false) {
+    this.#changer = isHasty ? { by: hastyOperator, mayLackPoint: true } : { by };
     this.#world = world;
     this.#endMs = performance.now() + patienceMs;
   }
@@ -101,13 +104,12 @@ export class Commands {
 
   deploy(plan: AppPlan): Promise<Outcome> {
     const client = this.#client();
+    const deployment = { ...deploymentOf(plan), ...this.#changer };
 
     // The images of a plan with a volume are pinned already.
     return this.#send(
       ({ apps }) =>
-        this.#world.hasVolume
-          ? apps.admin.deploy(appName, deploymentOf(plan))
-          : apps.deploy(appName, deploymentOf(plan), client),
+        this.#world.hasVolume ? apps.admin.deploy(appName, deployment) : apps.deploy(appName, deployment, client),
       (release) => this.#followRollout({ release }),
     );
   }
@@ -231,7 +233,9 @@ export class Commands {
 
   /** `apps restore --point` or `--at`, or `rollback --with-data`. */
   restoreApp(target: RestoreTarget): Promise<Outcome> {
-    return this.#submit((operations, client) => operations.restoreApp(appName, target, true, client));
+    return this.#submit((operations, client) =>
+      operations.restoreApp(appName, target, true, { ...client, ...this.#changer }),
+    );
   }
 
   /** `selfman proxy`, through which the operator writes rows until Ctrl-C, or for `ms`. */

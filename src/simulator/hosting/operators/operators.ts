@@ -11,6 +11,7 @@ import {
   cancelWaitMsMax,
   commandPauseMsMax,
   followMs,
+  hastyShare,
   lastPatienceMs,
   patienceMsMax,
   previewMsMax,
@@ -111,7 +112,8 @@ export class Operators {
     log.note(operator, 'command', name);
 
     const patienceMs = Math.min(this.#random.below(patienceMsMax), endMs + lastPatienceMs - performance.now());
-    const outcome = await this.#outcomeOf(name, new Commands(this.#world, patienceMs));
+    const commands = new Commands(this.#world, patienceMs, this.#random.chance(hastyShare));
+    const outcome = await this.#outcomeOf(name, commands);
     this.#running.delete(operator);
     log.note(operator, 'outcome', `${name}: ${Object.values(outcome).join(', ')}`);
   }

@@ -71,6 +71,8 @@ async function serve({ to, peer, world }: Server, url: URL, body: Uint8Array | u
       const ranges = parse(logProgress, body!);
       return ranges.ok ? peer.backups.changesAfter(ranges.value) : undefined;
     }
+    case 'local-stores':
+      return serveLocalStores(peer, url).catch(() => undefined);
     case 'backup': {
       const cell = url.searchParams.get('cell')!;
       const isLeader = world.consensus.isAvailable && world.consensus.believesToLead(to);
@@ -80,6 +82,19 @@ async function serve({ to, peer, world }: Server, url: URL, body: Uint8Array | u
     }
     default:
       throw new AssertionError(`a simulated peer has no route ${url.pathname}`);
+  }
+}
+
+async function serveLocalStores({ backups: { localStores } }: SimulatedPeer, url: URL): Promise<Content> {
+  if (url.pathname.endsWith('/save')) return localStores.saveHere().then(() => []);
+
+  const { store = '', at, version } = Object.fromEntries(url.searchParams);
+  const sent = new AbortController();
+  try {
+    const keys = await localStores.keysHere({ store, atMs: Number(at), version: Number(version) }, sent.signal);
+    return await Array.fromAsync(keys);
+  } finally {
+    sent.abort();
   }
 }
 

@@ -93,7 +93,7 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
   const manager = new MaintenanceTerm(root, name);
   const entry = entryOf(init);
   const backups = startBackups(init, { root, seal, policy, manager, entry, log: world.log });
-  const { repository, recovery, storeBackups } = backups;
+  const { repository, recovery, storeBackups, localStores } = backups;
 
   const network = { pathTo: () => undefined, jitterMsTo: () => 0 };
   const data = new HostedData(
@@ -109,6 +109,7 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
     data,
     seal,
     backups: storeBackups,
+    localStores,
     runner,
     recovery: { policy, recovery, ...fromSavedSystem },
     updates: { ...entry, runner, ...updateSourcesOf(policy) },
@@ -145,7 +146,7 @@ export function startSimulatedPeer(init: SimulatedPeerInit): SimulatedPeer {
 type BackupsInit = ConstructorParameters<typeof RepositoryService>[0];
 
 function startBackups(
-  { machine, world }: SimulatedPeerInit,
+  { machine, world, runner }: SimulatedPeerInit,
   parts: Pick<BackupsInit, 'root' | 'seal' | 'policy' | 'manager' | 'entry' | 'log'>,
 ): RepositoryService {
   const folder = repositoryFolderIn(machine.directory);
@@ -161,6 +162,7 @@ function startBackups(
     systemId: () => systemId,
     open: (_access, { signal }) => world.repository.open(signal),
     authority: () => undefined,
+    hasStores: () => runner.data.hasStores,
     storedVideos: () => [],
     savedImages: () => [],
   });

@@ -1,7 +1,6 @@
 import {
   type FolderRestore,
   pendingReversalOf,
-  pointShortageAt,
   type RepositoryOrder,
   type VolumeOrder,
   type VolumeState,
@@ -11,7 +10,7 @@ import { PointKeeper, type PointLayer, volumeTickMs } from '../../../apps/volume
 import type { PostgresModel } from '../../models/index.ts';
 import { stateOfRound } from '../backups/backupModel.ts';
 import type { DiskSpace } from '../diskSpace.ts';
-import { copyMsMax, volumeBackupMs } from '../limits.ts';
+import { copyMsMax, diskBytes, volumeBackupMs } from '../limits.ts';
 import type { Surroundings } from '../machine.ts';
 import { waitFor } from '../waitFor.ts';
 import { type VolumeChange, VolumeContent } from './volumeContent.ts';
@@ -154,7 +153,7 @@ export class MountModel {
     const { world, space } = this.#init;
     world.pointBytes = Object.values(this.content.pointBytes).reduce((sum, bytes) => sum + bytes, 0);
 
-    this.#keeper.tick(pointShortageAt(space.freeBytes));
+    this.#keeper.tick({ freeBytes: space.freeBytes, totalBytes: diskBytes });
   }
 
   /** A point that is gone cannot be mounted. The record learns that from the report. */

@@ -43,7 +43,7 @@ function logOf(world: HostingWorld, kind: 'folder' | 'database'): readonly numbe
 
 /** Whether the volume, or a backup of the database, still has a point. */
 export function hasPoint(world: HostingWorld, kind: 'folder' | 'database', id: string): boolean {
-  return kind === 'folder'
-    ? volumeOf(world).points.has(id)
-    : typeof world.backups.readPoint(databaseName, id) !== 'string';
+  if (kind === 'folder') return volumeOf(world).points.has(id);
+
+  return world.backupPlaces.some((place) => typeof place.readPoint(databaseName, id) !== 'string');
 }

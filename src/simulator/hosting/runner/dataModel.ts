@@ -80,7 +80,8 @@ export class DataModel {
 
     for (const order of databases) {
       const { id } = order.record;
-      if (!this.#databases.has(id)) this.#databases.set(id, new DatabaseModel(this.#filesOf(id), this.#world));
+      if (!this.#databases.has(id))
+        this.#databases.set(id, new DatabaseModel(this.#filesOf(id), machine.localBackups, this.#world));
       this.#databases.get(id)!.follow(order);
     }
 
@@ -120,6 +121,7 @@ export class DataModel {
       random: this.#random.fork(),
       disk: undefined,
       restored: undefined,
+      localPoints: new Set(),
       isFull: false,
       nowMs: () => scheduler.elapsedMs,
       newEntry: () => ledger.newEntry(clocks.wallMsOf(machine.name)),

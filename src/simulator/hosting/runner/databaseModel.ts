@@ -10,8 +10,9 @@ import {
 import { type Disk, type PostgresHost, PostgresModel } from '../../models/index.ts';
 import { postgresMajor } from '../applications.ts';
 import type { BackupModel } from '../backups/backupModel.ts';
+import type { ChainModel } from '../backups/chainModel.ts';
 import type { Clocks } from '../clocks.ts';
-import { archiveWaitMs, restoreMsMax, restoreMsMin } from '../limits.ts';
+import { archiveWaitMs, localBaseShare, restoreMsMax, restoreMsMin } from '../limits.ts';
 import type { Surroundings } from '../machine.ts';
 import { DatabaseHoldModel } from '../points/databaseHoldModel.ts';
 
@@ -19,6 +20,8 @@ import { DatabaseHoldModel } from '../points/databaseHoldModel.ts';
 export interface DatabaseFiles extends PostgresHost {
   /** The result of a restore, which lies beside the running copy until the record names its lineage. */
   restored: Disk | undefined;
+  /** The ids of the points in its local backups. */
+  readonly localPoints: Set<string>;
 }
 
 interface RestoreWork {
@@ -33,7 +36,10 @@ export class DatabaseModel {
   readonly server: PostgresModel;
   readonly hold: DatabaseHoldModel;
   readonly #host: DatabaseFiles;
-  readonly #backups: BackupModel;
+  /** Undefined in a world without off-site backups. */
+  readonly #backups: BackupModel | undefined;
+  readonly #local: ChainModel;
+  readonly #uploadMs: () => number;
   readonly #clocks: Clocks;
   #order: DatabaseOrder | undefined;
   #work: RestoreWork | undefined;
@@ -42,11 +48,13 @@ export class DatabaseModel {
   /** The lineage whose first backup is on its way, and its start on the monotonic clock. */
   #upload: { readonly lineage: string; readonly beganMs: number } | undefined;
 
-  constructor(host: DatabaseFiles, { backups, ledger, clocks }: Surroundings) {
+  constructor(host: DatabaseFiles, local: ChainModel, { backups, hasBackups, ledger, clocks }: Surroundings) {
     this.server = new PostgresModel(host);
     this.hold = new DatabaseHoldModel(this.server, ledger);
     this.#host = host;
-    this.#backups = backups;
+    this.#backups = hasBackups ? backups : undefined;
+    this.#local = local;
+    this.#uploadMs = () => backups.uploadMs;
     this.#clocks = clocks;
   }
 
@@ -59,18 +67,29 @@ export class DatabaseModel {
     if (this.#order === undefined || state === undefined) return undefined;
 
     const { archiver, lineage } = this.#order.record;
-    const beganMs = this.#backups.beganMsOf(lineage);
-    const backup = { atMs: beganMs ?? 0, problem: '' };
+    const beganMs = this.#backups?.beganMsOf(lineage);
+    const backup = this.#backups && { backup: { atMs: beganMs ?? 0, problem: '' } };
     const base = beganMs !== undefined && ({ hasBase: true } as const);
     const hold = this.hold.stateFor(this.#ledRecord);
     const restored = this.#outcome;
 
     const closedMs = this.#closedMs;
     const caughtUp = this.#caughtUp;
-    const saved = archiver === this.#host.name && { backup, ...base, ...(caughtUp && { caughtUp }) };
+    const saved = archiver === this.#host.name && { ...backup, ...base, ...(caughtUp && { caughtUp }) };
     const idle = this.#order.spec?.isIdle && ({ hasNoClients: true, isSaved: true } as const);
 
-    return { ...state, ...saved, ...idle, ...(restored && { restored }), ...(closedMs && { closedMs }), hold };
+    const local = this.#localStateOf(this.#order);
+    return { ...state, ...saved, ...idle, ...(restored && { restored }), ...(closedMs && { closedMs }), hold, local };
+  }
+
+  #localStateOf({ record: { name, archiver, lineage }, spec }: DatabaseOrder): DatabaseState['local'] {
+    const basesMs = this.#local.basesMsOf(name);
+    const isArchiver = archiver === this.#host.name && spec !== undefined && !spec.isTemporary;
+    if (!isArchiver && basesMs.length === 0) return undefined;
+
+    const fromMs = isArchiver ? this.#local.beganMsOf(lineage) : undefined;
+    const current = fromMs === undefined ? undefined : { lineage, fromMs };
+    return { basesMs, points: [...this.#host.localPoints], current };
   }
 
   /** The record, while this copy is its open primary. */
@@ -131,20 +150,29 @@ export class DatabaseModel {
     if (role !== 'primary' && (role !== 'standby' || timeline === 0 || this.server.isTrap)) return;
 
     const nowMs = this.#clocks.wallMsOf(record.primary);
-    const isFirst = this.#backups.beganMsOf(record.lineage) === undefined;
-    if (isFirst && (this.#isUploading(record) || baseDelayMsOf(record, nowMs) > 0)) return;
+    const places = [this.#local, this.#backups].flatMap((place) => place ?? []);
+    const ready = places.filter((place) => this.#hasBaseIn(place, record, nowMs));
+    for (const place of ready) place.archive(record.name, disk, nowMs);
 
-    this.#backups.archive(record.name, disk, nowMs);
+    const { id, phase } = record.hold ?? {};
+    if (phase === 'releasing' && typeof this.#local.readPoint(record.name, id!) !== 'string')
+      this.#host.localPoints.add(id!);
     if (closedMs === undefined || this.#host.reach(record.primary)?.position !== disk.log.length) return;
 
-    this.#backups.close(record.lineage, closedMs);
-    this.#caughtUp = { closedMs, isSaved: this.#backups.beganMsOf(record.lineage)! <= closedMs };
+    for (const place of ready) place.close(record.lineage, closedMs);
+    const undoers = record.restore!.workflow === undefined ? [places.at(-1)!] : places;
+    const isSaved = undoers.some((place) => (place.beganMsOf(record.lineage) ?? Number.POSITIVE_INFINITY) <= closedMs);
+    if (ready.length > 0) this.#caughtUp = { closedMs, isSaved };
   }
 
-  #isUploading({ lineage }: Database): boolean {
+  /** A local base backup is faster than an upload. */
+  #hasBaseIn(place: ChainModel, record: Database, nowMs: number): boolean {
+    const { lineage } = record;
+    if (place.beganMsOf(lineage) !== undefined) return true;
     if (this.#upload?.lineage !== lineage) this.#upload = { lineage, beganMs: this.#host.nowMs() };
 
-    return this.#host.nowMs() - this.#upload.beganMs < this.#backups.uploadMs;
+    const neededMs = this.#uploadMs() * (place === this.#local ? localBaseShare : 1);
+    return this.#host.nowMs() - this.#upload.beganMs >= neededMs && baseDelayMsOf(record, nowMs) <= 0;
   }
 
   #restore(work: RestoreWork): void {
@@ -153,9 +181,11 @@ export class DatabaseModel {
     if (lateMs < 0) return;
     if (work.restore.upgradesTo !== undefined) return this.#upgrade(lineage);
 
-    const { name } = source!;
-    const log =
-      point === undefined ? this.#backups.read(name, isToEnd ? undefined : atMs) : this.#backups.readPoint(name, point);
+    const { name, local } = source!;
+    const readFrom = (place: ChainModel) =>
+      point === undefined ? place.read(name, isToEnd ? undefined : atMs) : place.readPoint(name, point);
+    const own = local && readFrom(this.#local);
+    const log = local === 'only' || typeof own === 'object' ? own! : readFrom(this.#backups!);
     if (log === 'too early') work.problem = 'its backups begin at a later time';
     else if (log !== 'incomplete') this.#host.restored = { lineage, log, timeline: 1, promotedIn: 0 };
     else if (lateMs > archiveWaitMs) work.problem = 'its backups end before that time';

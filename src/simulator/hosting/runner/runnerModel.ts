@@ -140,6 +140,7 @@ export class RunnerModel implements Runner, ConversionRunner {
 
     this.ingress.follow(order);
     this.data.specs = order.data ?? [];
+    this.data.hasStores = order.hasStores === true;
     this.#programs.follow(order);
   }
 
@@ -250,7 +251,13 @@ export class RunnerModel implements Runner, ConversionRunner {
     if (text === this.#reported) return;
 
     this.#reported = text;
-    const fixed = { relay: machine.name, majors: [postgresMajor], architecture: 'x64', containers };
+    const fixed = {
+      relay: machine.name,
+      majors: [postgresMajor],
+      architecture: 'x64',
+      containers,
+      hasLocalBackups: true as const,
+    };
     this.data.onReport({ ...fixed, ...changing });
   }
 
