@@ -293,7 +293,8 @@ class Assembly {
       scripts: this.#scripts,
     };
     const router = this.#context.create(Router, { ...common, eventual });
-    const shared = { world, scripts: this.#scripts, storeAccess: this.#storeAccess };
+    const storeAccess = this.#hosting && this.#storeAccess;
+    const shared = { world, scripts: this.#scripts, storeAccess };
     const gateway = this.#context.create(Gateway, { ...this.#init.gateway, ...shared });
     connect(relay.provides.access, router.requires.network);
     connect(overlay.provides.membership, router.requires.membership);

@@ -106,6 +106,8 @@ export interface HostedStore {
   /** Adds a key, and returns its number. */
   write(): Promise<number>;
   has(write: number): Promise<boolean>;
+  /** Sends a write that reaches the store only after `meanwhile`, and returns its number. */
+  writeLate(meanwhile: () => Promise<unknown>): Promise<number>;
   /** Returns the time that the restore names for its undo; undefined if it has failed. */
   restore(atMs: number): Promise<number | undefined>;
 }
@@ -138,5 +140,13 @@ export const storeContract: Readonly<Record<string, (store: HostedStore) => Prom
 
     expect(await store.restore(undoMs!)).toBeGreaterThan(undoMs!);
     expect(await presence()).toEqual([true, true]);
+  },
+
+  async 'a write from before a restore of the store is refused after it, and a new one is accepted'(store) {
+    const { atMs } = await markWrites(store);
+
+    const late = await store.writeLate(async () => expect(await store.restore(atMs)).toBeDefined());
+    const later = await store.write();
+    expect([await store.has(late), await store.has(later)]).toEqual([false, true]);
   },
 };

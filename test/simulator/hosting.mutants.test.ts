@@ -13,8 +13,7 @@ import { LongOperations } from '../../src/peer/process/longOperations/index.ts';
 import { StagedPart } from '../../src/peer/process/points/stagedParts.ts';
 import { Previews } from '../../src/peer/process/previews/index.ts';
 import * as storeKeys from '../../src/peer/process/records/storeKeys.ts';
-import { RepositoryBackups } from '../../src/peer/process/storeRestore/index.ts';
-import { StoreUser } from '../../src/peer/process/storeRestore/storeUser.ts';
+import { RepositoryBackups, StoreRestore } from '../../src/peer/process/storeRestore/index.ts';
 import * as claims from '../../src/peer/process/workflows/claims.ts';
 import * as workflowStops from '../../src/peer/process/workflows/workflowStops.ts';
 import { currentPlace } from '../../src/sdk/virtualTime/index.ts';
@@ -138,7 +137,7 @@ describe('the seeds catch', { timeout }, () => {
 
   test('a restore of the store that does not stop the application', async () => {
     mutate(workflowStops, 'addStop', async () => true);
-    mutate(StoreUser.prototype, 'whenUnused', async () => undefined);
+    mutate(StoreRestore.prototype, 'whenUnused', async () => undefined);
 
     await expectViolations(
       ['restore-store'],

@@ -27,6 +27,22 @@ const store: HostedStore = {
 
   has: async (write) => (await withCache((redis) => redis.exists(`write:${write}`))) === 1,
 
+  /** The write waits in the socket of a frozen peer. */
+  async writeLate(meanwhile) {
+    const peer = system.processes.peers.at(-1)!;
+    const redis = new Redis(await system.storeUrl('shop', peer));
+    await redis.ping();
+
+    peer.pause();
+    const write = ++lastWrite;
+    const reply = redis.set(`write:${write}`, '').catch(() => undefined);
+    await meanwhile().finally(() => peer.resume());
+
+    await reply;
+    redis.disconnect();
+    return write;
+  },
+
   restore: (atMs) =>
     system.selfman('restore', '--store', 'shop.cache', '--at', new Date(atMs).toISOString()).then(
       (output) => Date.parse(/To undo.* --at (\S+)/.exec(output)![1]!),

@@ -229,7 +229,7 @@ class HostingPeer {
         if (this.#stored.hasFigures && !stored.hasFigures) this.#traffic = new TrafficHistory(calmMs);
         this.#stored = stored;
         this.#contact = new StoreContact(this.#init.world, this.#view);
-        this.#init.storeAccess.onRead(this.#apps, askedMs, this.#patientMs);
+        this.#init.storeAccess.onRead(stored.apps, askedMs, this.#patientMs);
         this.#reports.learn(stored.hosts, this.#patientMs);
         if (stored.hasFigures) this.#traffic.learn(this.#hosts(), this.#nowMs);
         this.#diagnose();

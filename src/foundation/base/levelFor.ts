@@ -132,4 +132,6 @@ export const levelFor = {
   safeDefaults: 16,
   /** `transact` writes nothing if one of its changes fails. */
   successChecks: 16,
+  /** The writes of applications carry the epoch of their store, and a restore fences earlier epochs. */
+  storeEpochs: 16,
 } as const;

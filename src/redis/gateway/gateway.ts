@@ -70,8 +70,8 @@ export interface GatewayInit {
   readonly users?: UserDirectory | undefined;
   /** The stores of applications, whose users see only keys of their own. */
   readonly stores?: StoreUsers | undefined;
-  /** Whether the user of a store may reach its keys now, on the patient clock. Missing: always. */
-  readonly storeAccess?: { isOpen(user: string, nowMs: number): boolean };
+  /** Whether the user of a store may reach its keys now, on the patient clock, and in which epoch. Missing: always. */
+  readonly storeAccess?: { isOpen(user: string, nowMs: number): boolean; epochOf(user: string): number } | undefined;
 }
 
 const provided = { channels: Channels };
@@ -399,12 +399,19 @@ class ClientRegistry implements ConnectionHost {
       maxStalenessMs: call.maxStalenessMs,
       isEventual: call.isEventual,
       commit: call.commit,
+      storeEpoch: this.#storeEpochOf(replySlot),
     });
   }
 
   /** OPS-10. It is checked for each call, because a blocked client makes calls long after its request. */
   #isStoreClosed({ connection: { client } }: ReplySlot): boolean {
     return client.space !== '' && this.#storeAccess?.isOpen(client.user, this.#clock.patientMs) === false;
+  }
+
+  #storeEpochOf({ connection: { client } }: ReplySlot): number | undefined {
+    const hasEpoch = client.space !== '' && this.versions.level >= levelFor.storeEpochs;
+
+    return hasEpoch ? this.#storeAccess?.epochOf(client.user) : undefined;
   }
 
   #refuseClosed(replySlot: ReplySlot): void {
@@ -443,6 +450,7 @@ class ClientRegistry implements ConnectionHost {
       meanAnswerBytes: replySlot.connection.meanReplyBytes,
       maxStalenessMs,
       isEventual,
+      storeEpoch: this.#storeEpochOf(replySlot),
     };
     const { access, records } = this.#context.requires;
     (plan?.isRecord ? records : access).emit.call(call);

@@ -19,7 +19,7 @@ import {
 } from '../../store/command/index.ts';
 import { type CellState, type ChangeLog, makeState, type RowReader } from '../../store/state/index.ts';
 
-/** Gets no answer if a reservation blocks the command. */
+/** Gets no answer if a reservation or a fence blocks the command. */
 type OnAnswer = (answer: Answer | undefined) => void;
 
 const noRows = { rows: [], more: false };
@@ -42,10 +42,10 @@ export class MemoryStore {
   }
 
   /** `done` is called at once, except for a watch. */
-  execute(encoded: Bytes, isRead: boolean, done: OnAnswer): void {
+  execute(encoded: Bytes, isRead: boolean, done: OnAnswer, storeEpoch?: number): void {
     if (isRead) return this.#read(encoded, done);
 
-    done(answerOf(this.#write(encoded)));
+    done(answerOf(this.#write(encoded, storeEpoch)));
     for (const watch of this.#held.splice(0)) this.#read(watch.encoded, watch.done);
   }
 
@@ -70,20 +70,25 @@ export class MemoryStore {
     else done(answerOf(resultIn(result)));
   }
 
-  #write(encoded: Bytes): OperationResult {
-    const result = this.#operate(encoded);
+  #write(encoded: Bytes, storeEpoch: number | undefined): OperationResult {
+    const result = this.#operate(encoded, storeEpoch);
     if (result.kind !== 'unknownSession') return result;
 
     this.#sessions++;
     this.#sequence = 0;
     this.#operate(encode(commandSchema, { kind: 'openSession', openedMs: this.#nowMs() }));
-    return this.#operate(encoded);
+    return this.#operate(encoded, storeEpoch);
   }
 
-  #operate(command: Bytes): OperationResult {
+  #operate(command: Bytes, storeEpoch?: number): OperationResult {
     const sequence = ++this.#sequence;
     const operations = [{ sequence, after: 0, command }];
-    const group = encode(operationGroup, { session: String(this.#sessions), acknowledgedBelow: sequence, operations });
+    const group = encode(operationGroup, {
+      session: String(this.#sessions),
+      acknowledgedBelow: sequence,
+      operations,
+      storeEpoch,
+    });
 
     return resultIn(must(this.#apply([group])[0]?.results[0], 'an operation has no result').result);
   }

@@ -20,7 +20,7 @@ import { quietMsMax } from './limits.ts';
 import { Commands } from './operators/commands.ts';
 import { keepOrdering } from './operators/visitors.ts';
 import { presentWrites } from './points/partContent.ts';
-import { writesIn } from './store/storeWrites.ts';
+import { writeOf, writesIn } from './store/storeWrites.ts';
 
 function modelOf(world) {
   const { ledger, backups } = world;
@@ -86,6 +86,16 @@ function storeModelOf(world) {
       return find();
     },
     has: async (write) => writes().has(write),
+    async writeLate(meanwhile) {
+      const held = [];
+      world.keys.intercept = ({ caller, command }) =>
+        caller.instance && held.length === 0 ? (execute) => held.push({ command, execute }) : undefined;
+      await world.until(() => held.length > 0);
+
+      await meanwhile();
+      held[0].execute();
+      return writeOf(storeName, held[0].command.commands[0].key);
+    },
     async restore(atMs) {
       const { kind } = await new Commands(world, quietMsMax).restoreStore('store', atMs);
 

@@ -1,11 +1,10 @@
 /** Sequences that the seeds seldom reach. */
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
-import { hasEnded, StoreAccess, stoppingStoresOf } from '../../apps/hosting/index.ts';
+import { hasEnded, stoppingStoresOf } from '../../apps/hosting/index.ts';
 import { isUnderWay } from '../../management/httpApi/index.ts';
 import * as systemObserver from '../../peer/process/maintenance/systemObserver.ts';
 import { PointTaker } from '../../peer/process/points/pointTaker.ts';
-import { quietMs } from '../../peer/process/storeRestore/limits.ts';
 import { StoreUser } from '../../peer/process/storeRestore/storeUser.ts';
 import * as pendingChanges from '../../peer/process/workflows/pendingChanges.ts';
 import { restoreFenceKey } from '../../sdk/appSdk/core/index.ts';
@@ -21,7 +20,7 @@ import { keepOrdering } from './operators/visitors.ts';
 import { presentWrites } from './points/partContent.ts';
 import { DataModel } from './runner/dataModel.ts';
 import { migrationCommand } from './runner/migration.ts';
-import { isMark } from './store/storeWrites.ts';
+import { isMark, writesIn } from './store/storeWrites.ts';
 
 const absenceMs = 70_000;
 
@@ -33,12 +32,18 @@ async function simulate(body, plan = storePlan()) {
   const checks = new Checks(world);
   const commands = () => new Commands(world, quietMsMax);
 
-  /** Begins a restore of the store, and cancels it in a step. */
+  /** Begins a restore of the store, and cancels it in a step. A fence that keeps it in that step arrives afterwards. */
   async function cancelRestore(step, mayAbandon) {
+    const held = [];
+    const isHeld = ({ kind }) => kind === 'fenceStore' && step === 'saves the present state';
+    world.keys.intercept = ({ command }) => (isHeld(command) ? (write) => held.push(write) : undefined);
+
     void commands().restoreStore('store', Date.now());
     while (world.workflows()[0]?.step.text !== step) await pause(10);
 
     expect(await commands().cancel(([restore]) => restore, mayAbandon)).toEqual({ kind: 'done' });
+    world.keys.intercept = () => undefined;
+    for (const write of held) write();
   }
 
   const start = () => checks.starts.allow('start', () => commands().change('start'));
@@ -80,7 +85,7 @@ test.each(['its fence', 'its first change'])(
     simulate(async ({ world, commands, start }) => {
       const held = [];
       const isLate = ({ caller, command }) =>
-        !caller.instance && !isMark(command) && (command.kind === 'put') === (late === 'its fence');
+        !caller.instance && !isMark(command) && command.kind === (late === 'its fence' ? 'put' : 'transaction');
       world.keys.intercept = (message) =>
         held.length === 0 && isLate(message) ? (write) => held.push(write) : undefined;
 
@@ -219,15 +224,53 @@ const restoreDuring = (fault) =>
     expect([...world.log.limits]).toEqual([]);
   });
 
-test.each(['cut', 'pause'])('OPS-10: no instance writes after a %s that ends during a restore', async (fault) => {
-  await restoreDuring(fault);
+test.each(['cut', 'pause'])('OPS-10: no instance writes after a %s that ends during a restore', restoreDuring);
 
-  const mutant = vi.spyOn(StoreAccess.prototype, 'isOpen').mockReturnValue(true);
+/** The network holds a write of an instance until `isDue` holds for the restore, which is undefined after its end. */
+const restoreWithLateWrite = (isDue) =>
+  simulate(async ({ world, commands }) => {
+    const atMs = Date.now();
+    const held = [];
+    world.keys.intercept = ({ caller }) =>
+      caller.instance && held.length === 0 ? (write) => held.push(write) : undefined;
+    await world.until(() => held.length > 0);
+
+    const restored = commands().restoreStore('store', atMs);
+    const restore = () => world.workflows().find(({ kind }) => kind === 'store-restore');
+    while (restore() === undefined) await pause(10);
+    while (!isDue(restore())) await pause(1);
+
+    held[0]();
+    expect(await restored).toEqual({ kind: 'done' });
+  });
+
+test.each([
+  ['during', (restore) => restore.step.isPastReturn, 'OPS-10: an instance has written'],
+  ['after', (restore) => restore === undefined, 'OPS-14'],
+])('OPS-14: a write that the network has held has no effect %s a restore', async (_, isDue, violation) => {
+  await restoreWithLateWrite(isDue);
+
+  const mutant = vi.spyOn(StoreUser.prototype, 'fence').mockResolvedValue(undefined);
   onTestFinished(() => mutant.mockRestore());
-  await expect(restoreDuring(fault)).rejects.toMatchObject({
-    actual: expect.arrayContaining([expect.stringContaining('an instance has written')]),
+  await expect(restoreWithLateWrite(isDue)).rejects.toMatchObject({
+    actual: expect.arrayContaining([expect.stringContaining(violation)]),
   });
 });
+
+test('OPS-14: the application writes after a cancelled restore, although its fence arrives only then', () =>
+  simulate(async ({ world, commands }) => {
+    const held = [];
+    world.keys.intercept = ({ command }) => (command.kind === 'fenceStore' ? (write) => held.push(write) : undefined);
+    void commands().restoreStore('store', Date.now());
+    await world.until(() => held.length > 0);
+
+    expect(await commands().cancel(([restore]) => restore, false)).toEqual({ kind: 'done' });
+    held[0]();
+
+    const count = () => writesIn(storeName, world.history.stateAt(Date.now())).size;
+    const before = count();
+    expect(await world.until(() => count() > before)).toBe(true);
+  }));
 
 test('the stop of an abandoned restore outlasts the removal of its application', async () => {
   const world = new HostingWorld(1);
@@ -307,21 +350,6 @@ test('a faulty release that becomes live while its service is paused counts as a
 
   expect([...world.log.violations]).toEqual([]);
   expect([...world.log.limits]).toEqual([expect.stringContaining('was paused')]);
-});
-
-test.each([
-  ['a peer has returned', (nowMs) => ({ lacksPeer: nowMs < 5_000, replyMs: 0 })],
-  ['a slow read has ended', (nowMs) => ({ lacksPeer: false, replyMs: 5_000 - nowMs })],
-])('OPS-1: the restore of a store counts its quiet time from the moment when %s', async (_, stateAt) => {
-  const list = async () => {
-    await pause(Math.max(0, stateAt(performance.now()).replyMs));
-    return { ok: true, value: [{ name: appName, instances: [], runs: [] }] };
-  };
-  const parts = { apps: { list }, lacksPeer: async () => stateAt(performance.now()).lacksPeer };
-  const user = new StoreUser(parts, { name: storeName, rows: async () => [] }, new AbortController().signal);
-
-  const endMs = await new HostingWorld(1).run(() => user.whenUnused().then(() => performance.now()));
-  expect(endMs).toBeGreaterThan(5_000 + quietMs);
 });
 
 function delayPoints(ms) {

@@ -205,6 +205,8 @@ export const operationResult = union({
   reserved: variant(7, { label: text, remainingMs: f64 }),
   /** The result has `length` bytes, too many for a message. Its sender holds it for `fetchPart`. */
   held: variant(8, { handle: text, length: varint }),
+  /** A restore has ended the epoch of its store. The operation was not executed, and never will be. */
+  fenced: variant(9, {}),
 });
 export type OperationResult = Infer<typeof operationResult>;
 

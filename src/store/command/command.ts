@@ -405,6 +405,16 @@ export const commandRows = {
    * key, so that a watch sees the write first.
    */
   release: mutation(92, { key, holder: text }, { key: 'read', holder: 'data' }, { needsNoSpace: true }),
+  /**
+   * From now on the cell that holds `at` refuses operations of earlier epochs on the store with this key prefix (TX-33).
+   * Answers `arranged`.
+   */
+  fenceStore: mutation(
+    171,
+    { at: key, prefix: key, storeEpoch: f64 },
+    { at: 'route', prefix: 'data' },
+    { needsNoSpace: true, level: levelFor.storeEpochs },
+  ),
 };
 
 export const command = union(commandRows);

@@ -63,6 +63,13 @@ export function appStoresIn(database: number): Range {
   return prefixRange(prefixOfDatabase(database) + appStoresRange.from);
 }
 
+/** Returns the prefix that the store of a key has in database 0. The result means nothing for a key of no store. */
+export function storePrefixIn(key: Key): Key {
+  const start = prefixOfDatabase(databaseOfKey(key)).length;
+
+  return key.slice(start, key.indexOf(':', start + appStoresRange.from.length) + 1);
+}
+
 /** Returns the parts of a range on both sides of the stores. A range among the stores names them, and stays whole. */
 export function withoutAppStores(range: Range): readonly Range[] {
   const stores = appStoresIn(databaseOfRange(range));

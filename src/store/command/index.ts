@@ -71,6 +71,7 @@ export {
   prefixOfDatabase,
   rangeOfDatabase,
   reachesDatabases,
+  storePrefixIn,
   withoutAppStores,
 } from './databases.ts';
 export { addDecimals, digitsMax, isDecimal } from './decimal.ts';

@@ -35,6 +35,8 @@ function groupOf<B>(inner: Schema<B>) {
     /** The client has received all results below this sequence, so replicas may drop them. */
     acknowledgedBelow: varint,
     operations: list(operationOf(inner)),
+    /** That of all its calls: see `Call`. Needs `levelFor.storeEpochs`. */
+    storeEpoch: trailing(f64),
   });
 }
 

@@ -10,6 +10,9 @@ import type { Call, Reply } from './storePort.ts';
 export const timedOut =
   'no leader answered in time. The command was not executed: try again. If this lasts, run selfman status';
 
+const fencedStore =
+  'a restore has fenced the store. The command was not executed: try again when the application has started';
+
 /** A call that waits for its cell. If `sends` is above 1, an earlier copy may still be executed. */
 export interface Pending {
   readonly call: Call;
@@ -132,6 +135,8 @@ export function replyFor(pending: Pending, result: OperationResult, session: str
       return { kind: 'done', tag, answer: result.answer, heldMs: pending.heldMs };
     case 'barred':
       return { kind: 'refused', tag, reason: 'it was resolved as never executed' };
+    case 'fenced':
+      return { kind: 'refused', tag, reason: fencedStore };
     case 'unknownSession':
     case 'forgotten':
       return unknownReply(pending, { session, sequence });

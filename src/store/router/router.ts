@@ -33,7 +33,7 @@ import {
 import { CallTimeouts } from './routing/callTimeouts.ts';
 import { Dispatcher } from './routing/dispatcher.ts';
 import { FollowerReadCalls } from './routing/followerReads.ts';
-import { InternalCalls } from './routing/internalCalls.ts';
+import { type Inherited, InternalCalls } from './routing/internalCalls.ts';
 import { type KeySpace, userKeys } from './routing/keySpace.ts';
 import { LeaderTracker } from './routing/leaderTracker.ts';
 import { LockRetries } from './routing/lockRetries.ts';
@@ -79,7 +79,7 @@ export const Router = component('router', {
 });
 
 /** Options of a call that the router makes itself. */
-type Own = Parameters<typeof pendingOf>[4] & Pick<Call, 'maxStalenessMs'>;
+type Own = Parameters<typeof pendingOf>[4] & Inherited;
 
 const ascending = (a: number, b: number): number => a - b;
 const lateBehind = 'timed out waiting for earlier eventual writes. The command was not executed: try again';
@@ -147,11 +147,13 @@ class RouterImpl {
       enqueue: (route, pending) => this.#enqueue(route, pending),
     });
 
-    const ask: TransactionsHost['ask'] = (command, deadlineMs, then) =>
-      this.#ask(command, deadlineMs, then, { isPart: true });
+    const ask: TransactionsHost['ask'] = (command, deadlineMs, then, storeEpoch) =>
+      this.#ask(command, deadlineMs, then, { isPart: true, storeEpoch });
     const hostWith = (ask: TransactionsHost['ask']): TransactionsHost =>
       transactionsHostOf(world, this.#routes, versions, { address, after, atTurnEnd, ask });
-    const spanningHost = hostWith((command, deadlineMs, then) => this.#ask(command, deadlineMs, then));
+    const spanningHost = hostWith((command, deadlineMs, then, storeEpoch) =>
+      this.#ask(command, deadlineMs, then, { storeEpoch }),
+    );
     this.#transactions = new Transactions(hostWith(ask), spanningHost, scripts);
     this.#dispatcher = this.#makeDispatcher(hostWith(ask));
     this.#movedCalls = this.#makeMovedCalls();
@@ -178,7 +180,7 @@ class RouterImpl {
     return new MovedCalls(this.#requestBatch, {
       nowMs: () => this.#world.clock.monotonicMs(),
       forward: ({ call, deadlineMs, isPart }, avoidedCell, then) =>
-        this.#ask(call.command, deadlineMs, then, { avoidedCell, isPart }),
+        this.#ask(call.command, deadlineMs, then, { avoidedCell, isPart, storeEpoch: call.storeEpoch }),
       restart: (unsent) => this.#dispatcher.restart(unsent),
       finish: (route, id, pending, end) => this.#finish(route, id, pending, end),
     });
@@ -405,7 +407,7 @@ class RouterImpl {
   /** Makes a call of the router itself, as part of an earlier one. */
   #ask(request: Command, deadlineMs: number, then: (reply: Reply) => void, own?: Own): void {
     const timeoutMs = deadlineMs - this.#world.clock.monotonicMs();
-    const call = this.#own.make(request, timeoutMs, then, own?.maxStalenessMs);
+    const call = this.#own.make(request, timeoutMs, then, own);
     const encoded = encode(command, request);
     const refused = refusePart(encoded.length);
     if (refused !== undefined) return call.reply.tell(replyTo(call.tag, refused));

@@ -75,6 +75,11 @@ export interface Call {
    * transaction. Without, the other commands take effect, as in `MULTI`.
    */
   readonly commit?: CommitWay | undefined;
+  /**
+   * For a call of an application: the epoch of its store when the call began. Cells refuse its writes once a restore has
+   * fenced that epoch (TX-33). Needs `levelFor.storeEpochs`.
+   */
+  readonly storeEpoch?: number | undefined;
 }
 
 export type CommitWay = 'votes' | 'twoPhase';

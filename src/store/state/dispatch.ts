@@ -1,4 +1,4 @@
-import { levelFor } from '../../foundation/base/index.ts';
+import { levelFor, userEnd } from '../../foundation/base/index.ts';
 import type { Answer, Command } from '../command/index.ts';
 import { resolveOutcome } from './commands/operationOutcome.ts';
 import { executeWrite } from './commands/writes.ts';
@@ -36,6 +36,9 @@ export function dispatch(data: StateData, sessions: Sessions, command: Command):
       return reserve(data, command);
     case 'release':
       return release(data, command);
+    case 'fenceStore':
+      data.storeFences.raise(command.prefix, command.storeEpoch);
+      return { kind: 'arranged', upTo: userEnd(data.range.to) };
     case 'scriptEffects':
     case 'script':
     case 'readScript':

@@ -241,3 +241,6 @@ export const entryChangeBytesMax = 64 * 1024 * 1024;
 /** A chunk of the change log ends with the entry that gives it this size. A single entry may make it as large as the second. */
 export const chunkBytesGoal = 256 * 1024;
 export const chunkBytesMax = 256 * 1024 * 1024;
+
+/** A cell keeps the fences of this many stores. The lowest epoch goes first, because its restore is the oldest. */
+export const storeFencesMax = 256;

@@ -33,7 +33,7 @@ import type { AppliedGroup, CellState, LogPosition, MergedRows, ReadResult, Spli
 import type { ChangeLog } from './changeLog/changeLog.ts';
 import { type Displacement, displacementsOf } from './collections/displacements.ts';
 import { isStagingAcross } from './collections/staging.ts';
-import { done, doneBytes, early, forgotten, keptBytes, locked, malformed } from './commands/cachedResults.ts';
+import { done, doneBytes, early, fenced, forgotten, keptBytes, locked, malformed } from './commands/cachedResults.ts';
 import { isWithinClockSkew, type OpenSession, refusalOf } from './commands/openSession.ts';
 import { asksForItself } from './commands/operationOutcome.ts';
 import { coversKeys } from './commands/rangeCheck.ts';
@@ -504,7 +504,7 @@ class State implements CellState {
 
   /** `ofScripts`: the results of the operations that the net change of the entry has executed. */
   #applyGroup(group: ParsedGroup, ofScripts: ReadonlyMap<AppliedOperation, Bytes> | undefined): AppliedGroup {
-    const { session: id, acknowledgedBelow, operations } = group;
+    const { session: id, acknowledgedBelow, operations, storeEpoch } = group;
     const isOwn = cellOfSession(id) === this.#cell;
     const results: { sequence: number; result: Bytes }[] = [];
     let session = this.#sessions.get(id);
@@ -515,7 +515,7 @@ class State implements CellState {
     }
 
     for (const operation of operations) {
-      const result = ofScripts?.get(operation) ?? this.#applyOperation(id, isOwn, session, operation);
+      const result = ofScripts?.get(operation) ?? this.#applyOperation(id, isOwn, session, operation, storeEpoch);
       results.push({ sequence: operation.sequence, result });
       session ??= this.#sessions.get(id);
     }
@@ -527,7 +527,13 @@ class State implements CellState {
    * Executes a new operation, and repeats the answer of a known one. For the session of a merged cell only the results
    * of executed operations are known. Its other operations must be retried with new ids (CELL-19).
    */
-  #applyOperation(id: string, isOwn: boolean, known: Session | undefined, operation: AppliedOperation): Bytes {
+  #applyOperation(
+    id: string,
+    isOwn: boolean,
+    known: Session | undefined,
+    operation: AppliedOperation,
+    storeEpoch: number | undefined,
+  ): Bytes {
     const { sequence, after } = operation;
     if (known !== undefined) {
       const before = known.results.get(sequence);
@@ -560,8 +566,8 @@ class State implements CellState {
     if (!isMoved && this.#isEntryFull) return locked;
 
     const isSound = parsed.ok && !asksForItself(parsed.value, id, sequence) && this.#knows(parsed.value);
-    const result = isMoved ? movedResult : isSound ? this.#execute(parsed.value, end - at) : malformed;
-    const token = isSound && !isMoved ? withheldTokenOf(parsed.value) : undefined;
+    const result = isMoved ? movedResult : isSound ? this.#execute(parsed.value, end - at, storeEpoch) : malformed;
+    const token = isSound && !isMoved && result !== fenced ? withheldTokenOf(parsed.value) : undefined;
 
     // If the operation cancelled another one, the result of that may have taken the last free place.
     if (sequence >= opened.floor) this.#sessions.keep(opened, sequence, token === undefined ? result : forgotten);
@@ -585,7 +591,9 @@ class State implements CellState {
   }
 
   /** `bytes`: the length of the encoded command. */
-  #execute(command: Command, bytes: number): Bytes {
+  #execute(command: Command, bytes: number, storeEpoch: number | undefined): Bytes {
+    if (this.#data.storeFences.refuses(command, storeEpoch)) return fenced;
+
     this.loadSampler.note(command, bytes, true);
     this.#data.beginOperation();
 

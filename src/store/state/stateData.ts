@@ -42,6 +42,7 @@ import { Expiries } from './storage/expiries.ts';
 import type { RowReader } from './storage/rowSlots.ts';
 import { itemPrefix } from './storage/slotLayout.ts';
 import { Table } from './storage/table.ts';
+import { StoreFences } from './storeFences.ts';
 import { Intents } from './transactions/intents.ts';
 import { Reservations } from './transactions/reservations.ts';
 import { reportChanges } from './transactions/runChanges.ts';
@@ -72,6 +73,7 @@ export class StateData {
   readonly intents = new Intents();
   readonly reservations = new Reservations();
   readonly waiters = new Waiters();
+  readonly storeFences = new StoreFences();
   /**
    * Lock holders whose reservations the current operation may ignore. Undefined if this was already checked when it was
    * voted on.
@@ -124,6 +126,10 @@ export class StateData {
 
   get isInTrial(): boolean {
     return this.#trial !== undefined;
+  }
+
+  get range(): Range {
+    return this.#range;
   }
 
   /** Whether the key is in the range of the cell. */
@@ -528,7 +534,7 @@ export class StateData {
     this.elements.splitAt(from, clear, rows);
     for (const row of this.elements.homes.rows(homePrefix(cell), from)) rows.push(row);
     this.elements.homes.resetFrom(from);
-    rows.push(...conversionRows(cell, this.level, this.unconvertedFrom));
+    rows.push(...conversionRows(cell, this.level, this.unconvertedFrom), ...this.storeFences.rows(cell));
 
     this.intents.splitAt({ cell, from }, this.#range, rows);
     this.reservations.splitAt(from, reservationPrefix(cell), rows);

@@ -40,6 +40,11 @@ export function homePrefix(cell: string): Key {
   return `${metaPrefix(cell)}h`;
 }
 
+/** The fences of stores: one row for all. */
+export function storeFencesKey(cell: string): Key {
+  return `${metaPrefix(cell)}f`;
+}
+
 /** The rows of a cell's state, for snapshots. */
 export const stateRanges: StateRanges = (cell, range) => [
   rowRange(itemPrefix, range),

@@ -3,8 +3,9 @@ import { newApp } from '../app.ts';
 import { storeStopOf, withStop } from '../stops.ts';
 import { StoreAccess } from './storeAccess.ts';
 
-const running = [newApp('shop')];
-const restoring = [withStop(newApp('shop'), { owner: storeStopOf('shop.cache') })];
+const stored = (app, version) => [{ name: 'shop', app, versions: { app: version } }] as never;
+const running = stored(newApp('shop'), 1);
+const restoring = stored(withStop(newApp('shop'), { owner: storeStopOf('shop.cache') }), 2);
 const viewOf = (...statuses) => ({ peers: statuses.map((status) => ({ status })) }) as never;
 
 function afterFirstRead(): StoreAccess {
@@ -52,4 +53,16 @@ test('the stores stay open without the records while the peer reaches a majority
     access.onTick(viewOf('alive', 'alive', 'dead', 'left'), nowMs);
 
   expect(access.isOpen('shop.cache', 60_000)).toBe(true);
+});
+
+test('OPS-14: a store gets no epoch from a record that has its stop', () => {
+  const epochAfter = (...reads) => {
+    const access = new StoreAccess();
+    for (const apps of reads) access.onRead(apps, 0, 0);
+
+    return access.epochOf('shop.cache');
+  };
+
+  expect([epochAfter(), epochAfter(restoring), epochAfter(running, restoring)]).toEqual([0, 0, 1]);
+  expect(epochAfter(running, restoring, stored(newApp('shop'), 3))).toBe(3);
 });

@@ -106,7 +106,9 @@ function definitionsOf(init: LongOperationsInit, ofUpdates: UpdateParts, points:
 }
 
 function storePartsOf({ root, apps: hosted, backups }: LongOperationsInit) {
-  return { bridge: root.bridge, apps: hosted, backups, lacksPeer: () => lacksPeer(root) };
+  const hasStoreEpochs = (): Promise<boolean> => reachesLevel(root, levelFor.storeEpochs);
+
+  return { bridge: root.bridge, apps: hosted, backups, hasStoreEpochs, lacksPeer: () => lacksPeer(root) };
 }
 
 async function lacksPeer(root: Root): Promise<boolean> {

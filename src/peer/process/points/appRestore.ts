@@ -128,8 +128,8 @@ class AppRestore {
 
   async save(context: Run): Promise<Partial<State>> {
     const { input } = context;
-    const unused = storesIn(input).map((part) => this.#storeOf(part, context).whenUnused(contextFor(part, context)));
-    await Promise.all([whenAtRest(this.#parts.apps, context), ...unused]);
+    await whenAtRest(this.#parts.apps, context);
+    for (const part of storesIn(input)) await this.#storeOf(part, context).whenUnused(contextFor(part, context));
 
     const others = input.plan.parts.map(({ kind, name }) => ({ kind, name }));
     const request = { app: input.app, others, isPatient: input.failed === undefined };

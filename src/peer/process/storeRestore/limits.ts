@@ -2,13 +2,6 @@
 export const breakMsMax = 60_000;
 /** The fence of an abandoned restore, and the receipt of a component's restore, are removed after this time. */
 export const fenceKeptMs = 7 * 86_400_000;
-/**
- * An application counts as stopped after it has had no instance for this long. A peer repeats the last command of an
- * instance for 4 s.
- */
-export const quietMs = 5_000;
-/** The same while a peer is absent. It needs 5 s to notice that, and 10 s more to close the stores (`StoreAccess`). */
-export const absentQuietMs = 20_000;
 /** The pause after a failed read of the applications. */
 export const reportRetryMs = 500;
 /** How long the instances of an application get to stop, and their leases to end. */

@@ -107,13 +107,17 @@ export class StoreRestore {
     return { mark: await this.#parts.backups.saveNow(context.signal) };
   }
 
-  whenUnused(context: Run): Promise<void> {
-    return this.#userOf(context.input.to, context).whenUnused();
+  /** The application must have the stop of the store. */
+  async whenUnused(context: Run): Promise<void> {
+    const user = this.#userOf(context.input.to, context);
+
+    await user.whenStopped();
+    await user.fence(context.records);
   }
 
   async replace(context: Run): Promise<Partial<State>> {
     const { input, state } = context;
-    const saved = await this.fetch(context);
+    const saved = await this.#read(context);
     const source = this.#spaceOf(input.from, context);
     const target = this.#spaceOf(input.to, context);
     const stamp = stampOfRestore(state.mark!);
@@ -145,7 +149,14 @@ export class StoreRestore {
     return { keys, hasWork };
   }
 
+  /** A restore calls it before it stops the application. */
   async fetch(context: Run): Promise<SavedKeys> {
+    await this.#userOf(context.input.to, context).requireEpochs();
+
+    return this.#read(context);
+  }
+
+  async #read(context: Run): Promise<SavedKeys> {
     const { input, signal } = context;
     const source = this.#spaceOf(input.from, context);
     const query = {

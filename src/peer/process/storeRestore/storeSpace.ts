@@ -73,6 +73,18 @@ export class StoreSpace {
     }
   }
 
+  /** TX-33: tells each cell from the store's prefix on, because its keys of other databases lie above. */
+  async refuseEpochsBelow(storeEpoch: number): Promise<void> {
+    const { prefix } = this;
+
+    for (let at: Key | undefined = prefix; at !== undefined;) {
+      const answer = await this.askStored({ kind: 'fenceStore', at, prefix, storeEpoch });
+      if (answer.kind !== 'arranged') throw new Error(`a cell has not fenced ${this.name}`);
+
+      at = answer.upTo;
+    }
+  }
+
   /**
    * OPS-9: runs `work` with a key in the store that each write checks. The next owner of the restore replaces that key,
    * so a write of this one fails then, however late it arrives.

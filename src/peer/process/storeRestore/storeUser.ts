@@ -1,10 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { partsOfDataName } from '../../../apps/hosting/index.ts';
+import { partsOfDataName, stoppingStoresOf } from '../../../apps/hosting/index.ts';
 import { type AppReport, localApp } from '../../../management/httpApi/index.ts';
 import { leaseKey, memberKey, readAll } from '../../../sdk/appSdk/core/index.ts';
+import { systemRecords } from '../../../store/records/index.ts';
+import { type RecordStore, unreachable } from '../core/recordStore.ts';
 import { poll } from '../core/timeLimit.ts';
 import type { HostedApps } from '../hosting/index.ts';
-import { absentQuietMs, leaseWaitMsMax, quietMs, reportRetryMs, stopMsMax } from './limits.ts';
+import { leaseWaitMsMax, reportRetryMs, stopMsMax } from './limits.ts';
 import type { StoreSpace } from './storeSpace.ts';
 
 /** Returns the name under which a restore takes its claim. No application has the name of the store `local`. */
@@ -14,8 +16,8 @@ export function appOfStore(name: string): string {
 
 export interface StoreUserParts {
   readonly apps: Pick<HostedApps, 'list'>;
-  /** Whether a peer is absent that has not left. Its instances are in no report. */
-  lacksPeer(): Promise<boolean>;
+  /** Whether all peers know `levelFor.storeEpochs`. */
+  hasStoreEpochs(): Promise<boolean>;
 }
 
 /** The application that uses a store. It must not see the store while only some keys are restored. */
@@ -45,23 +47,37 @@ export class StoreUser {
     return (await this.#report())?.releases.some((one) => one.number === 1 && one.atMs > atMs) ?? false;
   }
 
-  /** Throws if instances or runs go on, or programs with loops or components that the system has not started. */
-  async whenUnused(): Promise<void> {
-    // It begins with the first report without instances. They may have run until then, however long that has taken.
-    let quiet: { readonly sinceMs: number; readonly lacksPeer: boolean } | undefined;
+  /** Throws if the writes of the application cannot be fenced. */
+  async requireEpochs(): Promise<void> {
+    if (this.#space.name !== localApp && !(await this.#parts.hasStoreEpochs()))
+      throw new Error('some peers run an earlier version, which cannot fence a store. Upgrade them first');
+  }
 
-    // An instance that has just started is not in the reports yet, nor are those of a peer that has just returned.
+  /**
+   * OPS-14: afterwards no write of the application takes effect, however late it arrives. That lasts until the stop of
+   * the store ends, so nothing has to undo it.
+   */
+  async fence(records: RecordStore): Promise<void> {
+    const { name, codec } = systemRecords.apps.at(this.#app);
+    const found = await records.byName(codec).get(name);
+    if (!found.ok) throw new Error(unreachable);
+    if (found.value === undefined) return;
+
+    const { value: app, version } = found.value;
+    if (!stoppingStoresOf(app).includes(this.#space.name)) throw new Error(`${this.#app} is no longer stopped`);
+
+    await this.#space.refuseEpochsBelow(version);
+  }
+
+  /**
+   * Lets the reported instances and runs make their last writes. Throws if they go on, or programs with loops or
+   * components that the system has not started.
+   */
+  async whenStopped(): Promise<void> {
     const hasEnded = async () => {
-      const app = await this.#report();
-      if (app === undefined) return true;
+      const { instances = [], runs = [] } = (await this.#report()) ?? {};
 
-      const isBusy = app.instances.length > 0 || app.runs.some(({ state }) => state === 'begun');
-      const lacksPeer = await this.#parts.lacksPeer();
-      if (isBusy) quiet = undefined;
-      else if (quiet?.lacksPeer !== lacksPeer) quiet = { sinceMs: performance.now(), lacksPeer };
-
-      const neededMs = lacksPeer ? absentQuietMs : quietMs;
-      return (quiet !== undefined && performance.now() - quiet.sinceMs > neededMs) || undefined;
+      return (instances.length === 0 && runs.every(({ state }) => state !== 'begun')) || undefined;
     };
     if (!(await poll(hasEnded, stopMsMax))) throw new Error(`the instances of ${this.#app} do not stop`);
 

@@ -18,6 +18,8 @@ export interface UpdateHost {
 export interface UpdateParts extends UpdateHost, PlanCopyParts {
   readonly seal: SecretSeal;
   points(): Pick<RestorePoints, 'planOfNow'>;
+  /** Whether a peer is absent that has not left. Its instances are in no report. */
+  lacksPeer(): Promise<boolean>;
   /** Makes this peer read the records of applications and data at once. */
   changed(): void;
 }

@@ -75,6 +75,20 @@ test('OPS-10: a closed store refuses its commands, and gives nothing to a client
   expect([said(writing, 'EXISTS a'), said(writing, 'LLEN queue')]).toEqual([':0\r\n', ':1\r\n']);
 });
 
+test('OPS-14: the calls of a store carry its epoch, once all peers can read that', () => {
+  const gateway = new TestGateway(undefined, undefined, stores);
+  const epochOf = (client) => {
+    said(client, 'SET a 1');
+    return gateway.calls.findLast(({ command }) => command.kind === 'put').storeEpoch;
+  };
+
+  gateway.storeEpoch = 7;
+  expect(epochOf(storeClient(gateway))).toBeUndefined();
+
+  gateway.upgrade();
+  expect([storeClient(gateway), gateway.connect()].map(epochOf)).toEqual([7, undefined]);
+});
+
 const words = (
   'a b c list set hash sorted a* * ? f 0 1 2 -1 100 [a (a [z - + -inf +inf LIMIT COUNT MATCH STORE KEYS WEIGHTS ' +
   'AGGREGATE SUM NX XX GT LT GET EX PX KEEPTTL REPLACE COPY LEFT RIGHT BEFORE BYLEX BYSCORE REV WITHSCORES TYPE string DB'

@@ -3,7 +3,6 @@ import type { WorkflowRecord } from '../../../peer/process/workflows/index.ts';
 import { timeOfVersion } from '../../../store/state/index.ts';
 import { appName, storeName } from '../applications.ts';
 import type { HostingWorld } from '../hostingWorld.ts';
-import { storeTimeoutMs } from '../limits.ts';
 import { inputOfRestore, undoPointOf } from '../points/restoreRecords.ts';
 import type { Write } from '../store/storeModel.ts';
 import { cartKeyOf, cartStateOf, writeOf, writesIn } from '../store/storeWrites.ts';
@@ -19,15 +18,7 @@ interface Replacement {
   writtenTerm: number;
   /** The states that it has given the component. */
   readonly cartStates: (string | undefined)[];
-  /** An instance has written meanwhile, within a known limit. So the keys differ from the backup. */
-  isDisturbed: boolean;
   end?: 'done' | 'abandoned';
-}
-
-/** `atMs`: its execution, in milliseconds since 1970. */
-interface InstanceWrite {
-  readonly write: Write;
-  readonly atMs: number;
 }
 
 const cartKey = cartKeyOf(storeName);
@@ -39,7 +30,10 @@ export class StoreChecks {
   readonly #replacements: Replacement[] = [];
   /** The restore that has left only some of the keys. */
   #incomplete: Replacement | undefined;
-  readonly #instanceWrites: InstanceWrite[] = [];
+  /** When the store last executed a write of an instance, in milliseconds since 1970. */
+  #instanceWriteMs = 0;
+  /** When the last restore had replaced the keys, on the monotonic clock. */
+  #restoredMs = 0;
 
   constructor(world: HostingWorld, starts: StartCommands) {
     this.#world = world;
@@ -71,20 +65,20 @@ export class StoreChecks {
   }
 
   #begin(record: WorkflowRecord): Replacement {
-    const replacement: Replacement = { record, owners: [], writtenTerm: 0, cartStates: [], isDisturbed: false };
+    const replacement: Replacement = { record, owners: [], writtenTerm: 0, cartStates: [] };
     this.#replacements.push(replacement);
     if (record.kind === 'component-restore') return replacement;
 
     this.#incomplete = replacement;
     this.#checkStopped();
 
-    for (const write of this.#instanceWrites.filter(({ atMs }) => atMs > undoMsOf(record)))
-      this.#onLateWrite(write, replacement, 'OPS-1: a restore discards a write that the time of its undo lacks');
+    if (this.#instanceWriteMs > undoMsOf(record))
+      this.#world.log.violate('OPS-1: a restore discards a write that the time of its undo lacks');
 
     return replacement;
   }
 
-  #checkResult({ record, cartStates, isDisturbed }: Replacement): void {
+  #checkResult({ record, cartStates }: Replacement): void {
     const { history, log } = this.#world;
     const { atMs, version } = targetOf(record)!;
     const wanted = version === undefined ? history.stateAt(atMs) : history.stateAtVersion(version);
@@ -97,9 +91,10 @@ export class StoreChecks {
     }
 
     this.#incomplete = undefined;
+    this.#restoredMs = this.#world.scheduler.elapsedMs;
     const found = history.stateAt(Date.now());
     const isWhole = isDeepStrictEqual(writesIn(storeName, found), writesIn(storeName, wanted));
-    if (!isDisturbed && (!isWhole || cartStateOf(found.get(cartKey)) !== wantedCart))
+    if (!isWhole || cartStateOf(found.get(cartKey)) !== wantedCart)
       log.violate('OPS-10: a restore has ended with other keys than its backup has');
   }
 
@@ -111,22 +106,13 @@ export class StoreChecks {
     else world.log.violate('OPS-10: the application is not stopped while its store has only some of its keys');
   }
 
-  #onInstanceWrite(write: Write): void {
-    const late = { write, atMs: Date.now() };
-    this.#instanceWrites.push(late);
+  #onInstanceWrite({ sentMs }: Write): void {
+    const { log } = this.#world;
+    this.#instanceWriteMs = Date.now();
 
     if (this.#incomplete !== undefined)
-      this.#onLateWrite(late, this.#incomplete, 'OPS-10: an instance has written to a store that is partly restored');
-  }
-
-  /** A restore cannot wait for a write that the network holds for longer than its sender waits. */
-  #onLateWrite({ write, atMs }: InstanceWrite, replacement: Replacement, violation: string): void {
-    const { log, scheduler } = this.#world;
-    const delayMs = atMs - scheduler.startMs - write.sentMs;
-    if (delayMs <= storeTimeoutMs) return log.violate(violation);
-
-    replacement.isDisturbed = true;
-    log.noteLimit('OPS-10: a write that the network has held for seconds has reached a restore');
+      log.violate('OPS-10: an instance has written to a store that is partly restored');
+    else if (sentMs < this.#restoredMs) log.violate('OPS-14: a write from before a restore has arrived among its keys');
   }
 
   #onPeerWrite({ caller, sentMs, changes }: Write): void {

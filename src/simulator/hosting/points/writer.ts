@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import type { StoreAccess } from '../../../apps/hosting/index.ts';
 import type { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
 import { appName, storeName, volumeName } from '../applications.ts';
 import { stepMs, storeTimeoutMs, turnPauseMs } from '../limits.ts';
@@ -15,7 +16,7 @@ export interface WriterHost {
   readonly process: VirtualProcess;
   readonly data: DataModel;
   readonly world: Surroundings;
-  isStoreOpen(): boolean;
+  readonly storeAccess: StoreAccess;
 }
 
 export interface WriterInit {
@@ -85,12 +86,13 @@ export class Writer {
   }
 
   async #writeCounter(): Promise<boolean> {
-    const { machine, process, world, isStoreOpen } = this.#host;
-    if (!this.#init.isAlive() || !isStoreOpen()) return false;
+    const { machine, process, world, storeAccess } = this.#host;
+    if (!this.#init.isAlive() || !storeAccess.isOpen(storeName, performance.now())) return false;
 
     const entry = world.ledger.newEntry();
     const caller = { node: machine, process, instance: this.#init.author.task! };
-    const call = { command: writeCommand(storeName, entry), timeoutMs: storeTimeoutMs, tag: 0 };
+    const storeEpoch = storeAccess.epochOf(storeName);
+    const call = { command: writeCommand(storeName, entry), timeoutMs: storeTimeoutMs, tag: 0, storeEpoch };
     const reply = new Promise<boolean>((resolve) =>
       world.keys.call(caller, call, ({ kind }) => resolve(kind === 'done')),
     );

@@ -14,7 +14,7 @@ import type { ConversionRunner } from '../../../peer/process/longOperations/inde
 import { RunnerData } from '../../../peer/process/runtime/index.ts';
 import type { VirtualProcess } from '../../../sdk/virtualTime/index.ts';
 import { type SimulatedRun, SimulatedRunner } from '../../models/index.ts';
-import { appName, digestInRegistry, faultyCommand, jobCommand, postgresMajor, storeName } from '../applications.ts';
+import { appName, digestInRegistry, faultyCommand, jobCommand, postgresMajor } from '../applications.ts';
 import {
   copyMsMax,
   instanceBytes,
@@ -81,8 +81,8 @@ export class RunnerModel implements Runner, ConversionRunner {
       after: process.after,
     });
 
-    const isStoreOpen = (): boolean => this.storeAccess.isOpen(storeName, performance.now());
-    this.shop = world.hasVolume ? new ShopPrograms({ ...init, isStoreOpen }, this.#programs) : undefined;
+    const { storeAccess } = this;
+    this.shop = world.hasVolume ? new ShopPrograms({ ...init, storeAccess }, this.#programs) : undefined;
 
     const ready = () => this.#programs.tasksIn('ready');
     this.ingress = new IngressModel({
@@ -261,7 +261,7 @@ export class RunnerModel implements Runner, ConversionRunner {
         if (instance.kind === 'run' || !this.storeAccess.isOpen(store, performance.now())) continue;
 
         const command = writeCommand(store, world.ledger.newEntry());
-        const call = { command, timeoutMs: storeTimeoutMs, tag: 0 };
+        const call = { command, timeoutMs: storeTimeoutMs, tag: 0, storeEpoch: this.storeAccess.epochOf(store) };
         world.keys.call({ node: machine, process, instance }, call, () => undefined);
       }
   }

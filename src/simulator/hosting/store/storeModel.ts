@@ -27,6 +27,7 @@ export interface Caller {
 export interface Message {
   readonly caller: Caller;
   readonly command: Command;
+  readonly storeEpoch: number | undefined;
   /** When the caller has issued it, on the monotonic clock. */
   readonly sentMs: number;
 }
@@ -93,12 +94,12 @@ export class StoreModel {
   /** Like the router, it waits for a leader until the timeout. What it has sent may be executed after that. */
   call(
     caller: Caller,
-    { command, timeoutMs, tag }: Pick<Call, 'command' | 'timeoutMs' | 'tag'>,
+    { command, timeoutMs, tag, storeEpoch }: Pick<Call, 'command' | 'timeoutMs' | 'tag' | 'storeEpoch'>,
     done: (reply: Reply) => void,
   ): void {
     const refused: Reply = { kind: 'refused', tag, reason: 'no leader answers' };
     const unknown: Reply = { kind: 'unknown', tag, operation: unnamedOperation };
-    const message = { caller, command, sentMs: this.#process.scheduler.elapsedMs };
+    const message = { caller, command, storeEpoch, sentMs: this.#process.scheduler.elapsedMs };
     let state: 'waiting' | 'sent' | 'ended' = 'waiting';
 
     const end = (reply: Reply): void => {
@@ -151,9 +152,10 @@ export class StoreModel {
   /** Returns a function that sends the reply. */
   #write(message: Message, done: OnAnswer): () => void {
     let answer: Answer | undefined;
-    this.#memory.execute(encode(commandSchema, message.command), false, (given) => {
+    const onAnswer: OnAnswer = (given) => {
       answer = given;
-    });
+    };
+    this.#memory.execute(encode(commandSchema, message.command), false, onAnswer, message.storeEpoch);
 
     const changes = this.#feed.update();
     if (changes.length > 0) for (const onWrite of this.#watchers) onWrite({ ...message, changes });

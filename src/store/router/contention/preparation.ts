@@ -8,6 +8,25 @@ export type PreparationHost = Pick<
   'level' | 'nowMs' | 'logMs' | 'after' | 'fraction' | 'newId' | 'ask'
 >;
 
+/** Returns a host whose calls all carry the epoch (TX-33). */
+export function inStoreEpoch(host: PreparationHost, storeEpoch: number | undefined): PreparationHost {
+  return {
+    get level() {
+      return host.level;
+    },
+    get nowMs() {
+      return host.nowMs;
+    },
+    get logMs() {
+      return host.logMs;
+    },
+    after: (delayMs, run) => host.after(delayMs, run),
+    fraction: () => host.fraction(),
+    newId: () => host.newId(),
+    ask: (command, deadlineMs, then) => host.ask(command, deadlineMs, then, storeEpoch),
+  };
+}
+
 /** The steps of a call before its commit. After any failure in them the call counts as not executed. */
 export class Preparation {
   readonly #host: PreparationHost;

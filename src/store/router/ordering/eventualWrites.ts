@@ -84,6 +84,7 @@ export class EventualWrites {
       connectionOrder: own,
       isOrderedByKey: call.isOrderedByKey,
       isAcknowledged: true,
+      storeEpoch: call.storeEpoch,
     };
   }
 

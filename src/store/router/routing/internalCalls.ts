@@ -3,6 +3,9 @@ import type { Ref } from '../../../foundation/component/index.ts';
 import type { Command } from '../../command/index.ts';
 import type { Call, Reply } from '../storePort.ts';
 
+/** The options that such a call takes from the one that it is a part of. */
+export type Inherited = Pick<Call, 'maxStalenessMs' | 'storeEpoch'>;
+
 /**
  * The calls that the router makes itself, by tag. They share one reference: every transaction over several cells makes
  * several calls, and a reference for each would cost more than the lookup by tag.
@@ -17,10 +20,18 @@ export class InternalCalls {
   }
 
   /** Creates a call; `then` gets its reply. */
-  make(command: Command, timeoutMs: number, then: (reply: Reply) => void, maxStalenessMs?: number): Call {
+  make(command: Command, timeoutMs: number, then: (reply: Reply) => void, inherited?: Inherited): Call {
     const tag = ++this.#lastTag;
     this.#open.set(tag, then);
-    return { command, timeoutMs, reply: this.#replies, tag, connectionOrder: 0, maxStalenessMs };
+    return {
+      command,
+      timeoutMs,
+      reply: this.#replies,
+      tag,
+      connectionOrder: 0,
+      maxStalenessMs: inherited?.maxStalenessMs,
+      storeEpoch: inherited?.storeEpoch,
+    };
   }
 
   #over(reply: Reply): void {

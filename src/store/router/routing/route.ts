@@ -189,8 +189,23 @@ export class Route {
     if (this.#unknown.length > unknownsMax) this.#unknown.shift();
   }
 
-  /** Packs writes into groups that fit a message. */
+  /** Packs writes into groups that fit a message. A group has one store epoch. */
   writeMessages(sequences: Iterable<number>, nowMs: number): RequestMessage[] {
+    const byEpoch = new Map<number | undefined, number[]>();
+    for (const sequence of sequences) {
+      const storeEpoch = this.writes.get(sequence)?.call.storeEpoch;
+      const alike = byEpoch.get(storeEpoch);
+      if (alike === undefined) byEpoch.set(storeEpoch, [sequence]);
+      else alike.push(sequence);
+    }
+
+    const messages: RequestMessage[] = [];
+    for (const [storeEpoch, alike] of byEpoch) messages.push(...this.#messagesOfEpoch(alike, storeEpoch, nowMs));
+
+    return messages;
+  }
+
+  #messagesOfEpoch(sequences: readonly number[], storeEpoch: number | undefined, nowMs: number): RequestMessage[] {
     const acknowledgedBelow = this.#acknowledgedBelow(nowMs);
     const messages: RequestMessage[] = [];
     let operations: Operation[] = [];
@@ -200,7 +215,7 @@ export class Route {
     const flush = (): void => {
       if (operations.length === 0) return;
 
-      const group = encode(operationGroup, { session: this.session, acknowledgedBelow, operations });
+      const group = encode(operationGroup, { session: this.session, acknowledgedBelow, operations, storeEpoch });
       const timeoutMs = Math.max(0, Math.ceil(untilMs - nowMs));
       messages.push({ kind: 'forward', cell: this.hint.cell, timeoutMs, group });
       operations = [];

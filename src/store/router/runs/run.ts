@@ -12,6 +12,7 @@ export interface Run {
   /** The size of the encoded commands, and the weighted size of their expected answers. */
   readonly bytes: number;
   readonly deadlineMs: number;
+  readonly storeEpoch: number | undefined;
 }
 
 /** The commands that a call adds to a run. None for a transaction with checks, which would stop the other calls too. */

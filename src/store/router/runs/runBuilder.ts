@@ -89,6 +89,7 @@ export class RunBuilder {
       isRead: !this.#hasWrites,
       bytes: this.#bytes,
       deadlineMs: this.#deadlineMs,
+      storeEpoch: this.#calls[0]!.call.storeEpoch,
     };
   }
 
@@ -98,6 +99,7 @@ export class RunBuilder {
     // The short timeout of another call would give up eventual writes too (TX-23).
     const first = this.#calls[0] ?? pending;
     if (first.call.isAcknowledged !== pending.call.isAcknowledged) return false;
+    if (first.call.storeEpoch !== pending.call.storeEpoch) return false;
 
     return commands.length > 0 && keysOf(pending) !== undefined && !commands.some(({ kind }) => loneKinds.has(kind));
   }

@@ -21,7 +21,7 @@ const notExecuted: CommitVerdict = { kind: 'busy' };
 export class RunCommits {
   readonly #host: TransactionsHost;
   readonly #outcomes: Outcomes;
-  /** By cells and timeout. A queue exists while its transaction is in flight or about to begin. */
+  /** By store epoch, cells and timeout. A queue exists while its transaction is in flight or about to begin. */
   readonly #queues = new Map<string, QueuedRun[]>();
   /** Until then other coordinators are expected to hold some keys, so the cells are asked in key order. */
   #contestedUntilMs = Number.NEGATIVE_INFINITY;
@@ -33,7 +33,7 @@ export class RunCommits {
 
   add(run: Run, onVerdict: OnVerdict): void {
     const timeoutClass = Math.floor(Math.log2(run.deadlineMs - this.#host.nowMs));
-    const name = `${timeoutClass} ${run.cells.join(' ')}`;
+    const name = `${run.storeEpoch} ${timeoutClass} ${run.cells.join(' ')}`;
     const queue = this.#queues.get(name);
     if (queue !== undefined) {
       queue.push({ run, onVerdict });
@@ -103,7 +103,8 @@ export class RunCommits {
       this.#host.after(attempt * turnPauseMs, () => this.#commit(group, attempt + 1, then));
     };
 
-    const options = { work, cellPlan, deadlineMs, isOrdered, twoPhase: undefined, isRun: true };
+    const { storeEpoch } = group[0]!.run;
+    const options = { work, cellPlan, deadlineMs, storeEpoch, isOrdered, twoPhase: undefined, isRun: true };
     new Commit(this.#host, this.#outcomes, options, (verdict) =>
       this.#host.atTurnEnd(() => onVerdict(verdict)),
     ).begin();

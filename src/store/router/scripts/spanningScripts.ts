@@ -1,5 +1,5 @@
 import type { ScriptRequest, ScriptRunner } from '../../state/index.ts';
-import type { PreparationHost } from '../contention/preparation.ts';
+import { inStoreEpoch, type PreparationHost } from '../contention/preparation.ts';
 import { Turns } from '../contention/turns.ts';
 import type { ReplyBody } from '../storePort.ts';
 import { SpanningScript } from './spanningScript.ts';
@@ -16,8 +16,14 @@ export class SpanningScripts {
     this.#turns = new Turns(host);
   }
 
-  add(request: ScriptRequest, deadlineMs: number, done: (reply: ReplyBody) => void): void {
-    const script = new SpanningScript(this.#host, this.#runner, request, deadlineMs, (reply) => {
+  add(
+    request: ScriptRequest,
+    deadlineMs: number,
+    storeEpoch: number | undefined,
+    done: (reply: ReplyBody) => void,
+  ): void {
+    const host = inStoreEpoch(this.#host, storeEpoch);
+    const script = new SpanningScript(host, this.#runner, request, deadlineMs, (reply) => {
       this.#turns.end(request.keys);
       done(reply);
     });

@@ -30,6 +30,7 @@ interface CommitOptions {
   readonly work: Work;
   readonly cellPlan: CellPlan;
   readonly deadlineMs: number;
+  readonly storeEpoch: number | undefined;
   /**
    * Asks one participant after the other, in key order, and lets each wait for its locks. The order prevents deadlocks.
    */
@@ -94,10 +95,11 @@ export class Commit {
     const { isOrdered: waits, isRun } = this.#options;
     const how = isRun ? { waits, steps: [], isRun } : { waits, steps: this.#stepsOf(part) };
     const request = { kind: 'prepare', name: this.#name, pieces, checks, ranges, commands, how } as const;
-    this.#host.ask(request, this.#options.deadlineMs, (reply) => {
+    const onReply = (reply: Reply): void => {
       this.#take(part, reply);
       this.#close();
-    });
+    };
+    this.#host.ask(request, this.#options.deadlineMs, onReply, this.#options.storeEpoch);
   }
 
   /** The number of commands in a part that belong to each transaction of the group. */

@@ -21,6 +21,7 @@ const indivisible =
 
 interface CoordinatorOptions {
   readonly deadlineMs: number;
+  readonly storeEpoch: number | undefined;
   /** The length of the command in bytes. */
   readonly bytes: number;
   /** Set if only this peer decides the transaction. */
@@ -76,7 +77,7 @@ export class Coordinator {
     const cellPlan = planByCell(work, this.#host.spans);
     if (cellPlan === 'indivisible') return this.#refuse(indivisible, 'apart');
 
-    const { deadlineMs, bytes, twoPhase } = this.#options;
+    const { deadlineMs, storeEpoch, bytes, twoPhase } = this.#options;
     const tries = ++this.#tries;
     // Missing information about the cells may still arrive.
     if (cellPlan === 'unknown') return this.#retry(multiCellCommand);
@@ -90,9 +91,9 @@ export class Coordinator {
     const isOrdered = tries - (isRead ? freeReadsMax : 0) > unorderedTriesMax;
     const told = (verdict: CommitVerdict): void => this.#onCommit(multiCellCommand, verdict);
     const isFirst = tries === 1 && !isRead && twoPhase === undefined;
-    if (isFirst && this.#groupCommit.take({ work, cellPlan, deadlineMs, bytes, told })) return;
+    if (isFirst && this.#groupCommit.take({ work, cellPlan, deadlineMs, storeEpoch, bytes, told })) return;
 
-    const options = { work, cellPlan, deadlineMs, isOrdered, twoPhase };
+    const options = { work, cellPlan, deadlineMs, storeEpoch, isOrdered, twoPhase };
     new Commit(this.#host, this.#outcomes, options, told).begin();
   }
 

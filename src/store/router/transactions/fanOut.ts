@@ -27,7 +27,7 @@ export interface TransactionsHost {
   /** The cell that holds all of a range, as far as is known; empty if there is none. */
   cellOf(range: Range): string;
   /** Sends a command to one cell. If no single cell holds all its keys, the answer is the error `moved`. */
-  ask(command: Command, deadlineMs: number, then: (reply: Reply) => void): void;
+  ask(command: Command, deadlineMs: number, then: (reply: Reply) => void, storeEpoch?: number): void;
 }
 
 /** The spans between the first and the last of some ranges, each with the parts of the ranges that it contains. */

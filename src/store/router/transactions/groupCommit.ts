@@ -11,6 +11,7 @@ interface CommitAttempt {
   readonly work: Work;
   readonly cellPlan: CellPlan;
   readonly deadlineMs: number;
+  readonly storeEpoch: number | undefined;
   /** The length of its command in bytes. */
   readonly bytes: number;
   readonly told: (verdict: CommitVerdict) => void;
@@ -50,7 +51,7 @@ export class GroupCommit {
   readonly #outcomes: Outcomes;
   /** In the order in which they begin. */
   #commitGroups: CommitGroup[] = [];
-  /** The latest group for each set of cells and timeout: earlier ones are full. */
+  /** The latest group for each set of cells, store epoch and timeout: earlier ones are full. */
   readonly #open = new Map<string, CommitGroup>();
   readonly #holds = new Map<Key, Hold>();
   /** Keys that other coordinators want as well. */
@@ -103,12 +104,15 @@ export class GroupCommit {
   }
 
   /**
-   * The participating cells, and the remaining time of the caller in powers of two, so that no transaction loses more
+   * The participating cells, the store epoch, and the remaining time of the caller in powers of two, so that no transaction loses more
    * than half of its time to another one.
    */
-  #likenessOf({ cellPlan, deadlineMs }: CommitAttempt): string {
+  #likenessOf({ cellPlan, deadlineMs, storeEpoch }: CommitAttempt): string {
     const patience = Math.floor(Math.log2(Math.max(1, deadlineMs - this.#host.nowMs)));
-    return cellPlan.participants.reduce((text, one) => `${text} ${this.#host.cellOf(one)}`, `${patience}`);
+    return cellPlan.participants.reduce(
+      (text, one) => `${text} ${this.#host.cellOf(one)}`,
+      `${storeEpoch} ${patience}`,
+    );
   }
 
   #holdOf(keys: Iterable<Key>): Hold | undefined {
@@ -139,12 +143,13 @@ export class GroupCommit {
     const hold: Hold = { waiting: [] };
     for (const key of keys) this.#holds.set(key, hold);
 
-    const { work, cellPlan, deadlineMs } = tries.length === 1 ? tries[0]! : joined(tries);
+    const { work, cellPlan, deadlineMs, storeEpoch } = tries.length === 1 ? tries[0]! : joined(tries);
     const steps = hasSteps ? tries.map((one) => one.work.commands.length) : [];
     const options = {
       work,
       cellPlan,
       deadlineMs,
+      storeEpoch,
       isOrdered: this.#mustWait(keys),
       twoPhase: undefined,
       steps,
@@ -237,6 +242,7 @@ function joined(tries: readonly CommitAttempt[]): Omit<CommitAttempt, 'told' | '
     work: { checks: [], ranges: [], commands },
     cellPlan: { participants: parts.map(({ pieces }) => pieces[0]!), parts },
     deadlineMs: Math.min(...tries.map(({ deadlineMs }) => deadlineMs)),
+    storeEpoch: tries[0]!.storeEpoch,
   };
 }
 

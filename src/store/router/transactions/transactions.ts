@@ -8,7 +8,7 @@ import {
   type TransactionName,
 } from '../../command/index.ts';
 import { needsStaging, type ScriptRunner } from '../../state/index.ts';
-import type { PreparationHost } from '../contention/preparation.ts';
+import { inStoreEpoch, type PreparationHost } from '../contention/preparation.ts';
 import { Turns } from '../contention/turns.ts';
 import type { Pending } from '../pending.ts';
 import { SpanningScripts } from '../scripts/spanningScripts.ts';
@@ -43,12 +43,13 @@ export class Transactions {
 
   /** Executes a call over several cells. */
   begin({ call, command, deadlineMs }: Pending, done: (reply: ReplyBody) => void): void {
-    if (isScript(call.command)) return this.#scripts.add(call.command, deadlineMs, done);
+    const { storeEpoch } = call;
+    if (isScript(call.command)) return this.#scripts.add(call.command, deadlineMs, storeEpoch, done);
     const twoPhase = call.commit === 'twoPhase' ? this.#twoPhase : undefined;
-    const options = { deadlineMs, bytes: command.length, twoPhase, turns: this.#turns };
+    const options = { deadlineMs, storeEpoch, bytes: command.length, twoPhase, turns: this.#turns };
     const onReply = (reply: ReplyBody): void => {
       if (reply.kind !== 'done' || reply.answer !== needsStaging) done(reply);
-      else new StagedCopy(this.#spanningHost, call.command as CopyRequest, done).begin();
+      else new StagedCopy(inStoreEpoch(this.#spanningHost, storeEpoch), call.command as CopyRequest, done).begin();
     };
 
     new Coordinator(this.#host, this.outcomes, this.#groupCommit, options, onReply).begin(call.command);

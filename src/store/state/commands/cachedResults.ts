@@ -7,6 +7,7 @@ export const unknownSession = encode(operationResult, { kind: 'unknownSession' }
 export const forgotten = encode(operationResult, { kind: 'forgotten' });
 export const early = encode(operationResult, { kind: 'early' });
 export const locked = encode(operationResult, { kind: 'locked' });
+export const fenced = encode(operationResult, { kind: 'fenced' });
 export const malformed = doneBytes({ kind: 'error', problem: 'malformed', text: 'the command cannot be read' });
 export const done = doneBytes({ kind: 'ok', version: 0 });
 export const refusedSession = doneBytes({

@@ -19,7 +19,7 @@ export function resolveOutcome(sessions: Sessions, timeMs: number, id: string, s
 
   const parsed = parse(operationResult, result);
   assert(parsed.ok, 'TX-1: a result that was kept cannot be read');
-  if (parsed.value.kind === 'barred') return outcome('never');
+  if (parsed.value.kind === 'barred' || parsed.value.kind === 'fenced') return outcome('never');
   if (parsed.value.kind === 'forgotten') return outcome('forgotten');
 
   assert(parsed.value.kind === 'done', 'TX-3: something else than results and bars was kept');

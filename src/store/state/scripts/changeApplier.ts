@@ -20,6 +20,7 @@ export interface ParsedGroup {
   readonly session: string;
   readonly acknowledgedBelow: number;
   readonly operations: readonly AppliedOperation[];
+  readonly storeEpoch?: number | undefined;
 }
 
 /** The operation of a script. */
@@ -91,18 +92,26 @@ export class ChangeApplier {
     return data.intents.blocking(footprint) === undefined && data.reservations.rivalOf(footprint, []) === undefined;
   }
 
-  /** Returns undefined if a script is a repetition, or overtakes the operation that it must follow (TX-1, TX-8). */
-  #callersOf({ scripts }: NetChange, groups: readonly ParsedGroup[]): readonly Caller[] | undefined {
+  /**
+   * Returns undefined if a script is a repetition, overtakes the operation that it must follow, or is fenced (TX-1, TX-8,
+   * TX-33).
+   */
+  #callersOf({ scripts, keys }: NetChange, groups: readonly ParsedGroup[]): readonly Caller[] | undefined {
     const all: { group: ParsedGroup; operation: AppliedOperation }[] = [];
     for (const group of groups) for (const operation of group.operations) all.push({ group, operation });
 
     const taken = new Map<Session, Set<number>>();
     const callers: Caller[] = [];
 
-    for (const { place } of scripts) {
+    for (const { place, span } of scripts) {
       const { group, operation } = must(all[place], 'a script of a net change has no operation');
       const session = this.#sessions.get(group.session);
       if (session === undefined || cellOfSession(session.id) !== this.#name) return undefined;
+
+      const { storeEpoch } = group;
+      const fences = this.#cell.data.storeFences;
+      if (fences.mayRefuse(storeEpoch) && span.some((key) => fences.refusesKey(keys[key]!.key, storeEpoch)))
+        return undefined;
 
       const earlier = taken.get(session) ?? new Set();
       if (!isNext(operation, session, Math.max(session.floor, group.acknowledgedBelow), earlier)) return undefined;

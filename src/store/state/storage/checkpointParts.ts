@@ -1,6 +1,13 @@
 import { keyOfBytes } from '../../../foundation/base/index.ts';
 import type { StateData } from '../stateData.ts';
-import { homePrefix, metaPrefix, reservationPrefix, transactionPrefix, waiterPrefix } from '../stateRanges.ts';
+import {
+  homePrefix,
+  metaPrefix,
+  reservationPrefix,
+  storeFencesKey,
+  transactionPrefix,
+  waiterPrefix,
+} from '../stateRanges.ts';
 import type { CellRow } from './cellRow.ts';
 import { conversionKey, conversionRows, lastChangeRows, lastChangeSuffix, numberIn } from './checkpointMeta.ts';
 import { restoreRows } from './restoreRows.ts';
@@ -15,6 +22,7 @@ export function freezeParts(cell: string, data: StateData, rows: CellRow[]): voi
   data.waiters.freeze(waiterPrefix(cell), rows);
   data.elements.homes.freeze(homePrefix(cell), rows);
 
+  rows.push(...data.storeFences.rows(cell));
   rows.push(...conversionRows(cell, data.level, data.unconvertedFrom), ...lastChangeRows(cell, data.lastChange));
 }
 
@@ -36,5 +44,6 @@ export function loadParts(storage: RowReader, cell: string, data: StateData): bo
     restoreRows(storage, reservationPrefix(cell), (key, row) => reservations.restore(key, row)),
     restoreRows(storage, waiterPrefix(cell), (key, row) => waiters.restore(key, row)),
     restoreRows(storage, homePrefix(cell), (key, row) => homes.restore(key, row)),
+    data.storeFences.load(storage.get(storeFencesKey(cell))),
   ].every(Boolean);
 }

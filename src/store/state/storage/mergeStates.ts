@@ -60,6 +60,7 @@ export function mergeStates(cell: string, position: LogPosition, lower: MergeSid
   const figures = unitedFigures(lower.data.figures(), upper.data.figures());
   for (const { data } of [lower, upper]) data.changeWriter.endEntry(past.currentPosition.index, figures.version);
 
+  lower.data.storeFences.absorb(upper.data.storeFences);
   const own = lower.freeze();
   const theirs = upper.freeze();
   const rows = new Map<Key, CellRow>();
