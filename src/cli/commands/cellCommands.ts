@@ -37,12 +37,13 @@ function addChanges(parent: Command, [anyHttp, dataOfPeers]: OfPeers, visibility
     .action(async (key, peer, options) => (await import('./cellAdmin.ts')).lead(key, peer, options));
 
   add(
-    'recover <cell>',
-    'Recover a cell from the copy of one peer after a majority of its members is lost for good.',
+    'recover [cell]',
+    'Recover a cell, or all that are unavailable, from the copies of one peer after a majority of the members is lost for good.',
     named('--http <url>', 'the HTTP address of the peer that holds the copy', 'SELFMAN_HTTP'),
   )
     .option('--name <name>', 'name of the peer, to find it in --data or to check it at --http')
     .option('--unsafe', 'accept the loss of writes that only the lost members had')
-    .option('--loss <sentence>', 'the sentence that confirms the loss; without this option the command prints it')
+    .option('--loss <sentence>', 'with a cell: the sentence that confirms the loss, which the command prints')
+    .option('--lost <peers>', 'without a cell: the names of the lost members, separated by commas, to confirm the loss')
     .action(async (cell, options) => (await import('./recover.ts')).recover(cell, options));
 }

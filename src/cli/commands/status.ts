@@ -107,8 +107,23 @@ function adviceText(report: StatusReport): string[] {
   if (away.length > 0) return [`No other peer can take the place of ${away.join(' and ')}. ${remedy}`];
 
   const isFragile = cells.some(({ replicas, survivesFailuresNow }) => replicas > 1 && survivesFailuresNow === 0);
-  if (isFragile && spare.length < 3) return ['To survive the failure of a peer, run at least three peers.'];
+  if (isFragile && spare.length < 3) return [...secondCopyText(report), 'To survive the failure of a peer, run at least three peers.'];
   return [`A member is replaced after it has been dead for ${self.memberDeadMs / 1000} s.`];
+}
+
+/** Returns what a system of two peers keeps after the loss of one. */
+function secondCopyText(report: StatusReport): string[] {
+  const cells = allCells(report).filter(({ replicas }) => replicas > 1);
+  const holders = report.peers.filter(({ status, isWithoutData }) => status !== 'left' && !isWithoutData);
+  if (holders.length < 2 || cells.some(({ members }) => members.length > 1)) return [];
+
+  const voters = [...new Set(cells.flatMap(({ members }) => members))].join(' or ');
+  const isCopied = cells.every(({ learners, repairs }) => learners.length > 0 && repairs.length === 0);
+  return [
+    isCopied
+      ? `The store stops if ${voters} fails. The other peer has a copy without a vote, and can continue from it after one command, without the newest writes.`
+      : `The store stops if ${voters} fails, and no other running peer has a complete copy.`,
+  ];
 }
 
 /** When the last regular backup began, unless a warning says so. */

@@ -1,4 +1,4 @@
-import { type StatusReport, unavailableCells } from '../../management/httpApi/index.ts';
+import { type StatusReport, takeoverAdvice, unavailableCells } from '../../management/httpApi/index.ts';
 import { dataDefault } from './localPeers.ts';
 import { LoginNeeded, loginFor } from './peerLogin.ts';
 import { isBehindSsh, SshFailure } from './sshForwarding.ts';
@@ -83,14 +83,19 @@ export function majorityAdvice(report: StatusReport): string[] {
   const { self, peers, reservedCell, troubles } = report;
   const isAlive = (name: string): boolean => peers.some((peer) => peer.name === name && peer.status === 'alive');
   const isExpelled = (name: string): boolean => peers.some((peer) => peer.name === name && peer.isExpelled);
+
+  // A wrong clock is no reason to give up data.
+  const hasWrongClock = troubles.some((text) => text.includes('clock'));
+  const takeover = hasWrongClock ? undefined : takeoverAdvice(report);
+  if (takeover !== undefined) return [takeover];
+
   return unavailableCells(report).map(({ cell, members }) => {
     const what =
       cell === reservedCell?.cell ? `Cell ${cell}, which has the applications, users and policy,` : `Cell ${cell}`;
     const away = members.filter((name) => !isAlive(name) && !isExpelled(name));
     const first = `${what} is unavailable until a majority of its members is back${away.length > 0 ? `: start ${away.join(' and ')}` : ''}.`;
 
-    // A wrong clock is no reason to give up data.
-    if (troubles.some((text) => text.includes('clock'))) return first;
+    if (hasWrongClock) return first;
     return `${first} If they are lost for good, run selfman cells recover ${cell} --unsafe --http ${self.http || 'ADDRESS'} to see what a recovery would lose.`;
   });
 }

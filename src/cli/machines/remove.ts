@@ -78,7 +78,7 @@ export async function takeOut(peer: PeerReport, status: StatusReport, { flags }:
   const obstacle = removalObstacle(name, status.peers, allCells(status));
   if (obstacle !== undefined) throw refusal(obstacle);
 
-  // Two peers keep one copy of each key, so a drain would refuse. Leaving moves that copy.
+  // With two peers each cell has one member, so a drain would refuse. Leaving moves that vote.
   const mustDrain = peer.status === 'alive' && heirsOf(name, status.peers).length > 1;
   if (mustDrain) await drain(name, flags);
 

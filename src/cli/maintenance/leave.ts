@@ -11,7 +11,7 @@ export async function leave(peer: string | undefined, flags: NamedFlags): Promis
   const { name, url, status } = await namedPeer(peer === undefined ? flags : { ...flags, name: peer });
   if (isOneOfThree(name, status))
     console.error(
-      'Warning: with two peers the store keeps only one copy of each key, and survives no failure. Add a peer with selfman invite.',
+      'Warning: two peers survive no failure. The second keeps a copy of the store, but takes over only after a command. Add a peer with selfman invite.',
     );
 
   console.log(`Peer ${name} moves its data to other peers ...`);

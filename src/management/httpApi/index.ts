@@ -92,7 +92,7 @@ export {
   type RecoveryPhase,
   type RepositoryReport,
 } from './backups.ts';
-export { allCells, unavailableCells } from './cells.ts';
+export { allCells, takeoverAdvice, unavailableCells } from './cells.ts';
 export {
   type CommandReply,
   type CutString,

@@ -1,4 +1,4 @@
-import { type StatusReport, unavailableCells } from '../../../management/httpApi/index.ts';
+import { type StatusReport, takeoverAdvice, unavailableCells } from '../../../management/httpApi/index.ts';
 
 /** Which members a starting peer waits for, as text; undefined if no cell lacks a majority. */
 export function missingPeers({
@@ -15,10 +15,14 @@ export function missingPeers({
   }
 
   const missing = stuck.repairs.length === 0 ? '' : ` (${stuck.repairs.join(', ')})`;
+  const recovery =
+    takeoverAdvice({ self, ...report }) ??
+    `If they are lost for good, run selfman cells recover ${stuck.cell} --unsafe --http ${self.http || 'ADDRESS'} to see what a recovery would lose.`;
+
   return (
     `Waiting for a majority of the members of cell ${stuck.cell}${missing}. Start them. ` +
     'If their addresses have changed, start this peer with --join and the --listen address of one of them. ' +
-    `If they are lost for good, run selfman cells recover ${stuck.cell} --unsafe --http ${self.http || 'ADDRESS'} to see what a recovery would lose.`
+    recovery
   );
 }
 

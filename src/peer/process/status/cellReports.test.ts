@@ -45,6 +45,14 @@ test('a learner reports the leader from the hint', () => {
   expect(told(viewOf('b a'), hintOf('a', 'a'), copy)).toMatchObject({ leader: 'a', survivesFailuresNow: 0 });
 });
 
+test('a learner lists itself, and says so while its copy is incomplete', () => {
+  const hint = { ...hintOf('a', 'a'), learners: membersOf('b') };
+  const reportAs = (role) => told(viewOf('b a'), hint, { role, leader: '', voters: undefined, learners: [] } as never);
+
+  expect(reportAs('learner')).toMatchObject({ learners: ['b'], repairs: [] });
+  expect(reportAs('installing').repairs).toEqual(['copying to this peer']);
+});
+
 test('a candidate or a former leader reports no leader, and failures are counted by voters, not by peers that are alive', () => {
   const view = viewOf('c a b');
   const hint = hintOf('a b c', 'c');

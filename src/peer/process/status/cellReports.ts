@@ -66,7 +66,7 @@ function cellReport(
   const { from } = replica ?? hint;
   const to = userEnd((replica ?? hint).to);
   const members = replica?.members ?? hint.members;
-  const learners = replica?.learners ?? hint.learners;
+  const { learners } = replica?.role === 'leader' ? replica : hint;
   const alive = members.map(({ id }) => id).filter((id) => around.isAlive(id));
   const missing = members.filter(({ id }) => !around.isAlive(id)).map(({ id }) => around.absenceText(id));
   const isFull = hint.isFull && leader !== '';
@@ -93,6 +93,7 @@ function cellReport(
     repairs: [
       ...missing,
       ...(isFull ? [`the disk of ${nameOfPeer(leader)} is full: no writes until there is space`] : []),
+      ...(replica?.role === 'installing' ? ['copying to this peer'] : []),
       ...(replica === undefined || replica.repairs === '' ? [] : [replica.repairs]),
     ],
     warnings: [...around.crowding(members), ...shortage(hint, around)],

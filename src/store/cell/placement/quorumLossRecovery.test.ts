@@ -125,3 +125,57 @@ test('a member with a damaged copy counts as lost: only the dead members could r
   rig.until(30_000, () => rig.leader?.members.length === 3 && damaged.report?.role === 'follower');
   expect(rig.problems).toEqual([]);
 });
+
+/** The member `a` and the learner `b`, under load. */
+function pair(seed: number): { readonly rig: CellsRig; readonly client: RigClient; readonly learner: RigPeer } {
+  const rig = new CellsRig(seed);
+  rig.addAll('ab');
+  const client = new RigClient(rig, 'client');
+  rig.universe.runFor(3_000);
+
+  return { rig, client, learner: rig.peer('b') };
+}
+
+test('the second of two peers continues with all but the newest writes', () => {
+  const { rig, client, learner } = pair(6);
+  const { chosen } = rig.leader!;
+  rig.universe.runFor(1_000);
+  rig.peer('a').host.crash();
+  expect(requestRescue(rig, learner)).toMatchObject({ ok: false, error: expect.stringContaining('is not lost') });
+
+  rig.setStatus('a', 'dead');
+  learner.host.crash();
+  learner.host.start();
+  rig.universe.runFor(1_000);
+  const { sentence, index } = requestRescue(rig, learner).value;
+  expect(index).toBeGreaterThanOrEqual(chosen);
+
+  const before = client.acknowledged.length;
+  requestRescue(rig, learner, sentence);
+  rig.until(5_000, () => client.acknowledged.length > before);
+  expect(learner.report).toMatchObject({ role: 'leader', members: [{ id: learner.id }] });
+});
+
+test('CELL-27: the second of two peers keeps its copy when it returns before the leader has noticed that', () => {
+  const { rig, learner } = pair(7);
+  learner.host.crash();
+  rig.setStatus('b', 'dead');
+  rig.universe.runFor(2_000);
+
+  learner.host.start();
+  rig.universe.runFor(2_000);
+  expect(learner.report?.role).toBe('learner');
+  expect(rig.problems).toEqual([]);
+});
+
+test('a leader reports a learner until that has a copy', () => {
+  const rig = new CellsRig(8);
+  rig.addAll('a');
+  rig.add('b').host.crash();
+  rig.tellView();
+  rig.until(5_000, () => rig.leader?.repairs === `copying to ${rig.peer('b').id}`);
+
+  rig.peer('b').host.start();
+  rig.until(5_000, () => rig.leader?.repairs === '');
+  expect(rig.peer('b').report?.role).toBe('learner');
+});

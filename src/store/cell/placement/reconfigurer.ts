@@ -63,6 +63,8 @@ export class Reconfigurer {
   /** Peers that must come back before a member may leave. */
   #awaited: readonly PeerId[] = [];
   #hasPlan = false;
+  /** The cell has fewer members than it should, so each further copy may be its last one some day. */
+  #isShort = false;
   #aligned: { readonly members: readonly Member[]; readonly untilMs: number } | undefined;
   /** Peers that failed to fetch a copy, and until when others are preferred. */
   readonly #avoidedUntilMs = new Map<PeerId, number>();
@@ -100,9 +102,28 @@ export class Reconfigurer {
     return words.join('; ');
   }
 
+  /** Describes the learners that stay without a vote, as long as a recovery could not use their copies. */
+  get incompleteCopies(): string {
+    const isWanted = (peer: PeerId): boolean => this.#wanted?.some(({ id }) => id === peer) === true;
+    const lacking = [...this.#learners].filter(
+      ([id, { chosen }]) => !isWanted(id) && (chosen === undefined || chosen + 1 < this.#acceptor.log.first),
+    );
+
+    return lacking.length === 0 ? '' : `copying to ${lacking.map(([id]) => id).join(', ')}`;
+  }
+
   /** Whether the peer is a member or learner of the cell, or may be: before the first plan that is unknown. */
   isKnown(peer: PeerId): boolean {
-    return !this.#hasPlan || this.#learners.has(peer) || isMember(this.#acceptor.config, peer);
+    const isPlanned = this.#learners.has(peer) || isMember(this.#acceptor.config, peer);
+
+    return !this.#hasPlan || isPlanned || (this.#isShort && this.#mayReturn(peer));
+  }
+
+  /** CELL-27: a learner that comes back asks for entries before a plan has it again. */
+  #mayReturn(peer: PeerId): boolean {
+    const status = this.#context.view()?.peers.find(({ id }) => id === peer)?.status;
+
+    return status === 'alive' || status === 'suspected' || status === 'dead';
   }
 
   /** A learner asked for more: it has everything up to `chosen`. */
@@ -211,6 +232,7 @@ export class Reconfigurer {
 
     // Copies from an earlier leader's plan may stay until it is known whether they are wanted.
     this.#hasPlan = isTurn && !(hasRecords && replicaTarget.isAwaited);
+    this.#isShort = plan.members.length < replicas;
     this.#awaited = plan.awaited;
     this.#wanted = sameMembers(plan.members, config.members) ? undefined : plan.members;
     this.#invite(leadership, now);
