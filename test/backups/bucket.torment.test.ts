@@ -72,6 +72,14 @@ afterAll(async () => {
   await bucket?.stop();
 });
 
+test('a probe takes one request, and fails for a path without a repository (BACKUP-21)', async () => {
+  const { requests } = bucket;
+  await new Repository(access).probe(false);
+  expect(bucket.requests).toBe(requests + 1);
+
+  await expect(new Repository({ ...access, address: `${access.address}-gone` }).probe(false)).rejects.toThrow();
+});
+
 test.each(['', '?region=us-east-1'])('a bucket that does not exist is not created, with "%s"', async (query) => {
   const mistyped = new Repository({ ...access, address: `${bucket.origin}/bakups/production${query}` });
 

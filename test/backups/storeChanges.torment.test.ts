@@ -150,7 +150,7 @@ test('accounts have their total at each time over splits and leaders, and a tota
   }
 });
 
-test('an idle store asks its bucket nothing, and one that is unreachable raises an alert and slows no client', async () => {
+test('an idle store asks its bucket once in two minutes, and one that is unreachable raises an alert and slows no client', async () => {
   const [system, bucket] = await Promise.all([started(3), startCountedBucket()]);
   onTestFinished(() => bucket.stop());
   const { selfman, restore } = await backedUp(system, `${bucket.origin}/backups/production`);
@@ -162,7 +162,7 @@ test('an idle store asks its bucket nothing, and one that is unreachable raises 
   await pause(45_000);
   const { requests } = bucket;
   await pause(110_000);
-  expect(bucket.requests).toBe(requests);
+  expect(bucket.requests).toBeLessThanOrEqual(requests + 1);
 
   bucket.isReachable = false;
   let slowestMs = 0;

@@ -35,6 +35,7 @@ export async function checkRepository(repository: SnapshotStore, folder: string)
 
   await repository.prepare();
   await repository.tidy();
+  for (const isInDoubt of [false, true]) await repository.probe(isInDoubt);
   expect(await listed()).toMatchObject([labelOf(2), labelOf(1)]);
 
   await repository.restore(first.id, join(folder, 'whole'));

@@ -33,7 +33,9 @@ test('the second of two peers continues after one command, and the system grows 
 
   await a.kill();
   rmSync(a.data, { recursive: true });
-  await expect.poll(async () => (await b.status())?.peers.find(({ name }) => name === 'a')?.status, patience).toBe('dead');
+  await expect
+    .poll(async () => (await b.status())?.peers.find(({ name }) => name === 'a')?.status, patience)
+    .toBe('dead');
 
   const words = /selfman (cells recover .*)/.exec(await statusAt(b))![1]!.split(' ');
   expect(await selfman(...words.map((word) => (word === 'a' ? 'c' : word)))).toContain('Nothing has been changed');

@@ -169,7 +169,8 @@ async function writeDirectory(
   const { backupOwners: ids = [], owner } = (await findReport(name, new PatientReader(flags))) ?? {};
   const source = { name, owners: ids.slice(0, 1), ancestors: ids.slice(1), snapshot: flags.snapshot };
   const backups = await new PatientReader(flags).read<RepositoryReport | null>('/backups');
-  const { savedMs } = backups?.parts.find((part) => part.kind === 'database' && part.name === name) ?? {};
+  const saved = backups?.parts.find((part) => part.kind === 'database' && part.name === name);
+  const savedMs = saved?.unchangedMs ?? saved?.savedMs;
   const { writeLocalCopy } = await import('../../apps/runner/index.ts');
 
   try {

@@ -39,7 +39,10 @@ async function recoverAll(flags: RecoverFlags): Promise<void> {
   const lost = [...new Set(losses.flatMap((loss) => loss.lost.map(nameOfPeer)))].sort();
   if (!lost.every((peer) => flags.lost?.split(',').includes(peer))) {
     const outlook = `the store can continue with the copies of peer ${name}`;
-    throw new Exit(1, `${describe(lost, outlook)}\nTo accept this loss and recover the store, add --lost ${lost.join(',')}`);
+    throw new Exit(
+      1,
+      `${describe(lost, outlook)}\nTo accept this loss and recover the store, add --lost ${lost.join(',')}`,
+    );
   }
 
   for (const { cell, sentence } of losses) await accept(url, cell, sentence);

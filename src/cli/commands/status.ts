@@ -107,7 +107,8 @@ function adviceText(report: StatusReport): string[] {
   if (away.length > 0) return [`No other peer can take the place of ${away.join(' and ')}. ${remedy}`];
 
   const isFragile = cells.some(({ replicas, survivesFailuresNow }) => replicas > 1 && survivesFailuresNow === 0);
-  if (isFragile && spare.length < 3) return [...secondCopyText(report), 'To survive the failure of a peer, run at least three peers.'];
+  if (isFragile && spare.length < 3)
+    return [...secondCopyText(report), 'To survive the failure of a peer, run at least three peers.'];
   return [`A member is replaced after it has been dead for ${self.memberDeadMs / 1000} s.`];
 }
 

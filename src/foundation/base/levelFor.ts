@@ -134,4 +134,6 @@ export const levelFor = {
   successChecks: 16,
   /** The writes of applications carry the epoch of their store, and a restore fences earlier epochs. */
   storeEpochs: 16,
+  /** The manager notes when the repository has last answered. An older one would leave that time standing. */
+  repositoryProbes: 16,
 } as const;

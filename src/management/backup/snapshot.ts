@@ -63,6 +63,8 @@ export interface RepositoryState {
   readonly fullMs?: number | undefined;
   /** The repository has all that was written before this time. */
   readonly savedMs?: number | undefined;
+  /** The same as of the last upload. `savedMs` goes on without a request while nothing changes. */
+  readonly uploadedMs?: number | undefined;
   /** These three describe the last snapshot. Earlier versions report none of them. */
   readonly sequence?: number | undefined;
   readonly round?: number | undefined;

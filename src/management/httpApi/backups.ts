@@ -7,7 +7,7 @@ export interface RepositoryReport {
   readonly dueMs?: number | undefined;
   /** Whether an operator has fetched the recovery file for this address. */
   readonly isKeySaved: boolean;
-  /** Why the repository cannot be opened, or old backups cannot be removed. */
+  /** Why the repository cannot be opened or reached, or old backups cannot be removed. */
   readonly problem?: string | undefined;
   /** The id of another system that has recently written there. */
   readonly otherWriter?: string | undefined;
@@ -52,11 +52,16 @@ export interface BackupPartReport {
   readonly trialWaitMs?: number | undefined;
   /** The repository has all that was written before this time. */
   readonly savedMs?: number | undefined;
+  /**
+   * The same if the repository still has the last upload, because nothing has changed since. Missing unless that is
+   * later than its last answer.
+   */
+  readonly unchangedMs?: number | undefined;
   /** The age of `savedMs` on the clock of the reporting peer. Only for parts that applications change. */
   readonly lagMs?: number | undefined;
   /** The changes of the store are uploaded all the time, so `savedMs` is recent. */
   readonly isContinuous?: boolean;
-  /** Why the last attempt has failed. */
+  /** Why the last attempt has failed, or the repository does not answer. */
   readonly problem?: string | undefined;
   /** The end of the last test restore. It has succeeded unless it has a problem. */
   readonly check?: { readonly atMs: number; readonly problem?: string } | undefined;

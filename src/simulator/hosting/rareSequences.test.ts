@@ -5,6 +5,7 @@ import { hasEnded, stoppingStoresOf } from '../../apps/hosting/index.ts';
 import { isUnderWay } from '../../management/httpApi/index.ts';
 import * as systemObserver from '../../peer/process/maintenance/systemObserver.ts';
 import { PointTaker } from '../../peer/process/points/pointTaker.ts';
+import { probeMs, probeRetryMs } from '../../peer/process/repository/index.ts';
 import { StoreUser } from '../../peer/process/storeRestore/storeUser.ts';
 import * as pendingChanges from '../../peer/process/workflows/pendingChanges.ts';
 import { restoreFenceKey } from '../../sdk/appSdk/core/index.ts';
@@ -350,6 +351,32 @@ test('a faulty release that becomes live while its service is paused counts as a
 
   expect([...world.log.violations]).toEqual([]);
   expect([...world.log.limits]).toEqual([expect.stringContaining('was paused')]);
+});
+
+test('BACKUP-21: all idle parts show a repository that has vanished, and their times stand still', async () => {
+  const world = new HostingWorld(1);
+  const readParts = async () => (await world.machines[0].request(({ backups }) => backups.report())).value.parts;
+  const timesIn = (parts) => parts.map(({ savedMs }) => savedMs);
+
+  await world.run(async () => {
+    await new Commands(world, quietMsMax).setPolicy('backup: { repository: /repository, keep: 2 }');
+    await pause(90_000);
+    world.repository.failureShare = 1;
+    await pause(5_000);
+    const before = await readParts();
+    expect(before.map(({ problem }) => problem)).toEqual([undefined, undefined]);
+
+    await pause(probeMs);
+    const during = await readParts();
+    expect(during.map(({ problem }) => problem)).toEqual(before.map(() => expect.stringContaining('does not answer')));
+    expect(timesIn(during)).toEqual(timesIn(before));
+
+    world.repository.failureShare = 0;
+    await pause(probeRetryMs + 10_000);
+    const [, store] = await readParts();
+    expect(store).toMatchObject({ kind: 'store', problem: undefined });
+    expect(store.lagMs).toBeLessThan(probeMs);
+  });
 });
 
 function delayPoints(ms) {

@@ -64,7 +64,9 @@ export function reportOf(parts: ReplicaParts): CellReport {
     epochSinceMs: applier.epochSinceMs,
     current: isLeading ? currentFollowers(leadership, log.end) : [],
     repairs: isLeading
-      ? [reconfigurer.repairs, reconfigurer.incompleteCopies, merger.statusText, applier.scrubber.words].filter((words) => words !== '').join('; ')
+      ? [reconfigurer.repairs, reconfigurer.incompleteCopies, merger.statusText, applier.scrubber.words]
+          .filter((words) => words !== '')
+          .join('; ')
       : '',
     voters: votersOf(parts),
     survivesFailures:

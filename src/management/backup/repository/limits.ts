@@ -1,5 +1,7 @@
 /** How long restic may take to open a repository, or for the next snapshot of a listing. Newer versions would retry for a quarter of an hour. */
 export const listMsMax = 90_000;
+/** How long the one request of a probe may take, before restic is asked. */
+export const quickProbeMsMax = 10_000;
 /** How long a backup may be without progress. */
 export const stallMsMax = 10 * 60_000;
 /** How long a restore or a pruning may take. They report no progress. */

@@ -1,7 +1,9 @@
-import { readdir, rm } from 'node:fs/promises';
+import { once } from 'node:events';
+import { readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { attempt } from '../../../foundation/base/index.ts';
+import { Bucket } from '../bucket/index.ts';
 import {
   locationOf,
   pathStyleOf,
@@ -17,6 +19,7 @@ import {
   listMsMax,
   lockMsMax,
   lockRetryMs,
+  quickProbeMsMax,
   readAttemptsMax,
   repackedMax,
   sparseResticVersionMin,
@@ -44,7 +47,7 @@ export interface RepositoryOptions {
 }
 
 /** The methods that a peer's own backups use. The hosting world has a model of them. */
-export type SnapshotStore = Pick<Repository, 'prepare' | 'list' | 'save' | 'restore' | 'remove' | 'tidy'>;
+export type SnapshotStore = Pick<Repository, 'prepare' | 'probe' | 'list' | 'save' | 'restore' | 'remove' | 'tidy'>;
 
 /** A line of `restic backup --json`. */
 interface Progress {
@@ -83,6 +86,26 @@ export class Repository {
       if (!isOfKind(error, 'no repository')) throw error;
       await this.#create();
     }
+  }
+
+  /**
+   * Rejects unless the repository exists and answers. That takes one request and no process, unless it fails: then
+   * restic decides. After a failure pass `isInDoubt`, because a disk that hangs would block a thread for each call.
+   */
+  async probe(isInDoubt: boolean): Promise<void> {
+    if (isInDoubt || !(await this.#hasConfig())) await this.#run(configWords, { msMax: listMsMax });
+  }
+
+  #hasConfig(): Promise<boolean> {
+    const { address } = this.#access;
+    const late = AbortSignal.timeout(quickProbeMsMax);
+    const signal = this.#signal === undefined ? late : AbortSignal.any([this.#signal, late]);
+    const isFolder = locationOf(address)!.login === undefined;
+    const read = isFolder
+      ? stat(join(address, 'config'))
+      : new Bucket(address, signal).read({ method: 'GET', name: 'config' });
+
+    return Promise.race([read.then(() => true), once(signal, 'abort').then(() => false)]).catch(() => false);
   }
 
   async #create(): Promise<void> {

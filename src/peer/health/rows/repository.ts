@@ -14,7 +14,7 @@ export const repositoryRows: readonly Row[] = [
     id: 'repository',
     severity: 'warning',
     alert: { name: 'RepositoryFailing', afterMs: 30 * secondMs },
-    when: 'the repository cannot be opened, or old backups cannot be removed',
+    when: 'the repository cannot be opened, has vanished or does not answer, or old backups cannot be removed',
     nextStep: 'Check `backup.repository` in the policy, and the bucket.',
     source: 'repository',
     *find(report) {

@@ -16,6 +16,7 @@ import { ChangeTrials, triedChanges } from './changeTrials.ts';
 import { fingerprintOf, type Inventory, newStates, partStates, readInventory } from './inventory.ts';
 import { localStore, localSystem } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
+import { Probes } from './probes.ts';
 import { Protection } from './protection.ts';
 import { prune } from './pruning.ts';
 
@@ -38,6 +39,7 @@ export class BackupRounds {
   readonly #clock = new RunClock();
   readonly #system: PartBackups;
   readonly #store: PartBackups;
+  readonly #probes: Probes;
   readonly #protection: Protection;
   readonly #changeTrials: ChangeTrials;
   /** The last check of the records has found a job that holds the pruning up. */
@@ -49,12 +51,13 @@ export class BackupRounds {
     this.changes = new ChangeUploads(init);
     this.#system = new PartBackups(init);
     this.#store = new PartBackups(init);
+    this.#probes = new Probes(init);
     this.#protection = new Protection(init);
     this.#changeTrials = new ChangeTrials(init);
   }
 
   async reconcile(policy: PolicyRecord | undefined): Promise<void> {
-    const { repository, peer, signal } = this.#init;
+    const { root, repository, peer, signal } = this.#init;
     const { record, order } = repository;
     const settings = policy?.values.backup;
     const address = settings?.repository;
@@ -71,6 +74,8 @@ export class BackupRounds {
 
     // The policy has returned to this address.
     if (record?.problem !== undefined) await repository.update(() => ({ problem: undefined }));
+
+    if ((await root.state()).versions.level >= levelFor.repositoryProbes) this.#probes.follow(order);
 
     await this.#advanceClock(settings);
     if (isRoundDue(repository.record!, settings.everyMs, Date.now()))
@@ -116,6 +121,7 @@ export class BackupRounds {
       isRehearsal: undefined,
       bucketAt: undefined,
       protection: undefined,
+      probe: undefined,
     };
     await repository.update((stored) => {
       const round = nextRound(stored, Date.now());

@@ -54,10 +54,10 @@ export function partStates(
 }
 
 function stateOf(reported: RepositoryState | undefined, stored: PartState = {}): RepositoryState {
-  const { fullMs = stored.fullMs, check = stored.check, savedMs, problem, isSpread } = reported ?? stored;
+  const { fullMs = stored.fullMs, check = stored.check, savedMs, uploadedMs, problem, isSpread } = reported ?? stored;
   const { round, bytes } = reported ?? stored.snapshot ?? {};
 
-  return { fullMs, savedMs, problem, check, round, bytes, ...(isSpread && { isSpread }) };
+  return { fullMs, savedMs, uploadedMs, problem, check, round, bytes, ...(isSpread && { isSpread }) };
 }
 
 /** Returns the new backups and test restores of databases and folders. Stored, they outlast the report of their peer. */

@@ -27,6 +27,7 @@ import { BackupRounds, type BackupRoundsInit } from './backupRounds.ts';
 import { type PartReport, partStates, readInventory } from './inventory.ts';
 import { localImage, localVideo } from './localParts.ts';
 import { PartBackups } from './partBackups.ts';
+import { withProbe } from './probes.ts';
 import { protectionIn } from './protection.ts';
 import { backlogIn } from './pruning.ts';
 import { Recovery } from './recovery.ts';
@@ -122,19 +123,22 @@ export class RepositoryService {
     const record = found.value;
     const isOpen = record?.dueMs !== undefined && this.repository.isAt(record, settings.repository);
     const pruning = isOpen ? record.pruned?.problem : undefined;
+    const probe = isOpen ? record.probe : undefined;
     return success({
       name: locationOf(settings.repository)!.name,
       everyMs: settings.everyMs,
       dueMs: isOpen ? record.dueMs : undefined,
       isKeySaved: record?.savedAddress === hashOfAddress(settings.repository),
-      problem: record?.problem ?? (pruning && `old backups cannot be removed: ${pruning}`),
+      problem: record?.problem ?? probe?.problem ?? (pruning && `old backups cannot be removed: ${pruning}`),
       otherWriter: isOpen ? record.otherWriter : undefined,
       backlog: isOpen ? backlogIn(record) : undefined,
       protection: protectionIn(isOpen ? record : undefined, settings.protectMs),
       changesCheck: isOpen ? record.changesTrial?.check : undefined,
       partialStores: unfinishedIn(record).map(({ store }) => store),
       parts: isOpen
-        ? partStates(inventory.value, record).map((part) => withLag(withChanges(part, record.changes)))
+        ? partStates(inventory.value, record).map((part) =>
+            withLag(withProbe(withChanges(part, record.changes), probe)),
+          )
         : [],
     });
   }
@@ -178,12 +182,14 @@ export class RepositoryService {
   }
 }
 
-function withChanges(part: PartReport, changes: ChangesRecord | undefined): BackupPartReport {
+function withChanges(part: PartReport, changes: ChangesRecord | undefined): PartReport & BackupPartReport {
   if (part.kind !== 'store' || changes === undefined) return part;
 
   const problem = part.problem ?? changes.problem;
   if (changes.savedMs === undefined) return { ...part, problem };
-  return { ...part, problem, savedMs: Math.max(changes.savedMs, part.savedMs ?? 0), isContinuous: true };
+
+  const savedMs = Math.max(changes.savedMs, part.savedMs ?? 0);
+  return { ...part, problem, savedMs, uploadedMs: changes.uploadedMs, isContinuous: true };
 }
 
 /** The other parts are saved when they change, so their age is no lag. */

@@ -93,7 +93,8 @@ export class ChangeUploads {
     );
 
     const isDue = isComplete && (isWanted || beganMs - this.#uploadedMs >= uploadPauseMs(false));
-    if (series.hasChanges || isDue) {
+    const mustUpload = series.hasChanges || isDue;
+    if (mustUpload) {
       await series.upload(repository.open(order, signal), this.#baseSequence);
       this.#uploadedMs = beganMs;
 
@@ -105,7 +106,8 @@ export class ChangeUploads {
 
     if (!isComplete) return this.#beginChain(series.chain);
 
-    await this.#update(series.chain, () => ({ problem: undefined, ...(hasBase(repository.record) && { savedMs }) }));
+    const times = mustUpload ? { savedMs, uploadedMs: savedMs } : { savedMs };
+    await this.#update(series.chain, () => ({ problem: undefined, ...(hasBase(repository.record) && times) }));
     this.#collectedMs = beganMs;
   }
 

@@ -115,7 +115,11 @@ export const cellOperations: readonly Operation[] = [
     input: { cell: textOrEmpty('CELL') },
     summary: "JSON: the data that would be lost if the cell continued with this peer's replica alone",
     run: async ({ root }, { cell }) =>
-      jsonOr(`Cannot recover cell ${cell}`, await root.request(root.lifecycle.rescue, { cell, consent: undefined }), 400),
+      jsonOr(
+        `Cannot recover cell ${cell}`,
+        await root.request(root.lifecycle.rescue, { cell, consent: undefined }),
+        400,
+      ),
   }),
   operation({
     route: 'POST /recover',

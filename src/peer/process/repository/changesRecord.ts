@@ -9,6 +9,8 @@ export interface ChangesRecord {
   readonly progress?: readonly RangeProgress[] | undefined;
   /** The repository has all that was written before this time, in milliseconds since 1970. */
   readonly savedMs?: number | undefined;
+  /** The same as of the last upload. */
+  readonly uploadedMs?: number | undefined;
   /** A restore waits for the changes up to this version. */
   readonly wantedVersion?: number | undefined;
   /** Why the last upload has failed. */
@@ -36,6 +38,7 @@ export function newChain(before: ChangesRecord | undefined): ChangesRecord {
   return {
     chain: Math.max(Date.now(), (before?.chain ?? 0) + 1),
     savedMs: before?.savedMs,
+    uploadedMs: before?.uploadedMs,
     wantedVersion: before?.wantedVersion,
   };
 }

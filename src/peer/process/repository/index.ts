@@ -3,6 +3,8 @@
 export { type ChangesRecord, type ChangesTrial, closedVersionOf, hasBase, newChain } from './changesRecord.ts';
 export {
   backlogMs,
+  probeMs,
+  probeRetryMs,
   protectionLateMs,
   recordsCheckMs,
   recoveryBytesMax,
@@ -10,7 +12,14 @@ export {
   scratchReserveBytes,
   unchangedCheckMs,
 } from './limits.ts';
-export { asClause, deferredIn, hashOfAddress, type PartState, type RepositoryRecord } from './repositoryRecord.ts';
+export {
+  asClause,
+  deferredIn,
+  hashOfAddress,
+  type PartState,
+  type ProbeRecord,
+  type RepositoryRecord,
+} from './repositoryRecord.ts';
 export { repositoryFolderIn, Scratch } from './scratch.ts';
 export { noRepository, SystemRepository, type SystemRepositoryInit } from './systemRepository.ts';
 export { type UnfinishedRestore, unfinishedIn, withUnfinished } from './unfinishedRestores.ts';

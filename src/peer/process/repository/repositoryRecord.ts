@@ -28,6 +28,14 @@ export interface ProtectionRecord {
   readonly problem?: string | undefined;
 }
 
+/** The manager's requests that show whether the repository is still there. */
+export interface ProbeRecord {
+  /** When the last one that has succeeded began; before the first, when the repository was opened. */
+  readonly answeredMs: number;
+  /** Why a later one has failed. */
+  readonly problem?: string | undefined;
+}
+
 /** The repository of a system. Times are in milliseconds since 1970. */
 export interface RepositoryRecord extends RoundTimes {
   /** Sealed. It is random, and outlasts each key of the system. */
@@ -39,6 +47,8 @@ export interface RepositoryRecord extends RoundTimes {
   /** A recovery reads the bucket as it was at this time, or in the protected state with this id. */
   readonly bucketAt?: number | string | undefined;
   readonly protection?: ProtectionRecord | undefined;
+  /** Missing below `levelFor.repositoryProbes`. */
+  readonly probe?: ProbeRecord | undefined;
   /** When this system began to write there. */
   readonly openedMs?: number;
   /** The `dueMs` of the last round that an operator has begun. Its test restores do not wait for the budget. */

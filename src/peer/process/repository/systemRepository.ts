@@ -61,7 +61,10 @@ export class SystemRepository {
   async beginRound(): Promise<Result<number, string>> {
     const stored = await this.update((record) => {
       const round = nextRound(record, Date.now());
-      return record.dueMs === undefined ? {} : { ...round, requestedRound: round.dueMs };
+      // The operator may have removed the cause. The round begins with a probe.
+      const probe = record.probe && { answeredMs: record.probe.answeredMs };
+
+      return record.dueMs === undefined ? {} : { ...round, requestedRound: round.dueMs, probe };
     });
     if (!stored.ok) return stored;
 

@@ -42,6 +42,7 @@ export class RepositoryModel {
 
     return {
       prepare: () => this.#travel(signal),
+      probe: () => this.#travel(signal),
       tidy: () => this.#travel(signal),
       list: () => request(() => ({ snapshots: [...this.snapshots], damage: undefined })),
       save: (label, directory) => request(() => this.add(label, filesIn(directory))),

@@ -250,5 +250,7 @@ export class FolderBackups {
 /** `full`: the last backup of a round. `latest`: that one, or a later interim backup. */
 function stateOf(full: Snapshot | undefined, latest: Snapshot | undefined): RepositoryState {
   const { fromMs, round, bytes } = full ?? {};
-  return { fullMs: fromMs, savedMs: latest?.toMs, sequence: latest?.sequence, round, bytes };
+  const { toMs, sequence } = latest ?? {};
+
+  return { fullMs: fromMs, savedMs: toMs, uploadedMs: toMs, sequence, round, bytes };
 }

@@ -51,7 +51,8 @@ export class InterimBackups {
     const save = async (): Promise<void> => {
       const { snapshot, beganMs, costMs } = await host.save();
       this.#dueMs = beganMs + interimPauseMs(costMs);
-      host.report({ savedMs: snapshot.toMs, sequence: snapshot.sequence, problem: undefined });
+      const { toMs, sequence } = snapshot;
+      host.report({ savedMs: toMs, uploadedMs: toMs, sequence, problem: undefined });
     };
     this.#backoff.start(goal, signal, save, (problem) => host.report({ problem }));
   }

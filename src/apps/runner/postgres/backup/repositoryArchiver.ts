@@ -116,6 +116,7 @@ export class RepositoryArchiver {
     return {
       fullMs,
       savedMs: this.#savedMs,
+      uploadedMs: this.#newest?.toMs,
       sequence: this.#newest?.sequence,
       round: this.#newest?.round,
       bytes: this.#newest?.bytes,
