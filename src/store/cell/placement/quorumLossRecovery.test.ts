@@ -126,20 +126,21 @@ test('a member with a damaged copy counts as lost: only the dead members could r
   expect(rig.problems).toEqual([]);
 });
 
-/** The member `a` and the learner `b`, under load. */
-function pair(seed: number): { readonly rig: CellsRig; readonly client: RigClient; readonly learner: RigPeer } {
+/** The member `a` and the learner `b`. */
+function pair(seed: number): { readonly rig: CellsRig; readonly learner: RigPeer } {
   const rig = new CellsRig(seed);
   rig.addAll('ab');
-  const client = new RigClient(rig, 'client');
-  rig.universe.runFor(3_000);
+  rig.until(5_000, () => rig.peer('b').report?.role === 'learner');
 
-  return { rig, client, learner: rig.peer('b') };
+  return { rig, learner: rig.peer('b') };
 }
 
 test('the second of two peers continues with all but the newest writes', () => {
-  const { rig, client, learner } = pair(6);
+  const { rig, learner } = pair(6);
+  const client = new RigClient(rig, 'client');
+  rig.until(5_000, () => client.acknowledged.length > 20);
   const { chosen } = rig.leader!;
-  rig.universe.runFor(1_000);
+  rig.universe.runFor(600);
   rig.peer('a').host.crash();
   expect(requestRescue(rig, learner)).toMatchObject({ ok: false, error: expect.stringContaining('is not lost') });
 
