@@ -17,13 +17,14 @@ const statusAt = (peer: PeerProcess) => selfman('status', '--http', peer.http);
 test('the second of two peers continues after one command, and the system grows and shrinks again', {
   timeout: 240_000,
 }, async () => {
-  const system = await Processes.start(0);
+  // A peer cannot leave while a dead one may still come back.
+  const system = await Processes.start(0, ['--member-dead-ms', '3000']);
   onTestFinished(() => system.stop());
   const a = await system.startPeer('a');
   const b = await system.startPeer('b');
 
   const policy = join(system.folder, 'policy.yaml');
-  writeFileSync(policy, '# kept by the second peer\n');
+  writeFileSync(policy, 'goals:\n  replicas: 3 # kept by the second peer\n');
   await selfman('policy', 'set', policy, '--http', a.http);
   await selfman('cells', 'split', 'm', '--http', a.http);
   expect(await redis(a, 'MSET', 'k', '1', 'z', '2')).toBe('OK\n');
