@@ -107,7 +107,10 @@ function definitionsOf(init: LongOperationsInit, ofUpdates: UpdateParts, points:
 }
 
 function storePartsOf({ root, apps: hosted, backups, localStores }: LongOperationsInit) {
-  return { root, bridge: root.bridge, apps: hosted, backups, localStores, lacksPeer: () => lacksPeer(root) };
+  const hasStoreEpochs = (): Promise<boolean> => reachesLevel(root, levelFor.storeEpochs);
+  const parts = { root, bridge: root.bridge, apps: hosted, backups, localStores };
+
+  return { ...parts, hasStoreEpochs, lacksPeer: () => lacksPeer(root) };
 }
 
 async function lacksPeer(root: Root): Promise<boolean> {

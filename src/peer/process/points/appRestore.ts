@@ -144,8 +144,8 @@ class AppRestore {
 
   async save(context: Run): Promise<Partial<State>> {
     const { input } = context;
-    const unused = storesIn(input).map((part) => this.#storeOf(part, context).whenUnused(contextFor(part, context)));
-    await Promise.all([whenAtRest(this.#parts.apps, context), ...unused]);
+    await whenAtRest(this.#parts.apps, context);
+    for (const part of storesIn(input)) await this.#storeOf(part, context).whenUnused(contextFor(part, context));
 
     const request = pointRequestOf(input);
     const taken = await new PointTaker(this.#parts, request, context).take();
