@@ -210,6 +210,9 @@ function addPromoteCommand(apps: Command, add: Add): void {
   add(apps, 'promote [app.service] [peer]', about)
     .usage('[options] <app.service> <peer>')
     .addOption(loseCommits)
+    .addOption(
+      new Option('--alone', 'if writes wait for a standby: let the primary go on without one').conflicts('loseCommits'),
+    )
     .addOption(new Option('--long').hideHelp())
     .addOption(new Option('--json').hideHelp())
     .action(async (name, peer, options) => {

@@ -58,6 +58,7 @@ test.each([
   ['GET /recover?cell=1', ['cells recover 1 --unsafe', 'recover 1 --unsafe']],
   ['POST /leave', ['leave b', 'leave --name b']],
   ['POST /app-data/shop/db/lead?peer=b', ['apps promote shop.db b', 'apps lead shop.db b', 'apps lead shop db b']],
+  ['lead?peer=b&alone', ['apps promote shop.db b --alone']],
   ['lead?peer=b&lose-commits', ['apps promote shop.db b --lose-commits', 'apps lead shop db b --lose-commits']],
   ['DELETE /app-data/shop/db', ['apps delete-data shop.db', 'apps delete-data shop db']],
   ['/shop/scale?service=web&instances=2-3', ['scale shop.web=2-3', 'scale shop.web 2-3', 'scale shop web=2-3']],

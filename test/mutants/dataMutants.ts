@@ -30,6 +30,14 @@ export const dataMutants: readonly Mutant[] = [
     ...seeds,
   },
   {
+    name: 'go on alone with three machines',
+    about: 'Commits rest on one disk although a standby is only away (PG-21).',
+    file: 'apps/hosting/data/primaryRules.ts',
+    find: 'if (mustAwaitStandby(set, situation))',
+    replace: 'if (self.isLeaving && mustAwaitStandby(set, situation))',
+    ...seeds,
+  },
+  {
     name: 'trust the primary about its standby',
     about: 'A former primary with commits of its own is named (PG-4).',
     file: 'apps/hosting/data/primaryRules.ts',

@@ -95,6 +95,7 @@ export { DataPeer, dataSources, textWithoutFigures } from './data/dataPeer.ts';
 export {
   type AnySet,
   absentVolume,
+  awaitsStandby,
   backupStateOn,
   blockAllCommits,
   type CopyState,
@@ -129,6 +130,7 @@ export {
   type Volume,
   type VolumeState,
   type VolumeUsage,
+  withoutStandby,
   withPrimary,
 } from './data/dataRecords.ts';
 export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/folderRestore.ts';
@@ -137,6 +139,7 @@ export { withKeepHistory } from './data/keepList.ts';
 export {
   copiesWanted,
   dataPeersKnownMs,
+  dataReportMs,
   deletedKeptMs,
   drainSessionsMs,
   icuMajorMin,

@@ -99,10 +99,10 @@ export async function deleteData(name: string, separateService: string | undefin
 export async function promote(
   name: string,
   peer: string,
-  { loseCommits, ...flags }: PeerFlags & { readonly loseCommits?: boolean },
+  { loseCommits, alone, ...flags }: PeerFlags & { readonly loseCommits?: boolean; readonly alone?: boolean },
 ): Promise<void> {
   const { app, service } = parseServiceName(name);
-  const query = new URLSearchParams({ peer, ...(loseCommits && { 'lose-commits': '' }) });
+  const query = new URLSearchParams({ peer, ...(loseCommits && { 'lose-commits': '' }), ...(alone && { alone: '' }) });
   const { kind } = await change(app, service, `/lead?${query}`, flags);
   const reader = new PatientReader(flags, `The move to ${peer}`);
 

@@ -19,6 +19,7 @@ test.for([
   ['a', 'majority', 'no leader', { cell: { leader: '' } }],
   ['a', 'lasting', 'files of MariaDB', { folder: { isPinned: true, engine: 'MariaDB', copies: [] } }],
   ['a', 'lasting', 'only a can hold', { database: { copies: [] } }],
+  ['b', 'lasting', 'would wait for b', { database: { requiresStandby: true, copies: [{ peer: 'b' }] } }],
   ['a', 'passing', 'is exposed', { database: { state: 'exposed' } }],
   ['b', 'passing', 'on c is not current', { database: copies('following', 'copying') }],
   ['c', 'passing', 'being restored', { folder: { restore: { state: 'running' } } }],

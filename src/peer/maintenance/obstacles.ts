@@ -56,6 +56,8 @@ function obstacleOfData(peer: string, data: DataReport, { peerNames }: SystemSna
 
   if (data.isPinned) return lasting(`${name} has the files of ${data.engine}, which move only while it is stopped`);
   if (isPrimary && others.length === 0 && !data.spareCopies) return lasting(`only ${peer} can hold ${name}`);
+  if (data.requiresStandby && copies.length === 1 && !data.spareCopies)
+    return lasting(`the writes of ${name} would wait for ${peer}, because no further peer can hold a copy`);
   if (data.state === 'unavailable' || (isPrimary && data.state !== 'ok'))
     return passing(`${name} is ${data.state}: ${data.problem}`);
 

@@ -408,11 +408,12 @@ export class Peer {
   }
 
   #createData(): HostedData {
-    const { root, runtime, network, startupStatus } = this.#parts;
+    const { root, runtime, network, security, startupStatus } = this.#parts;
     const { repository } = this.#repository;
+    const isExpelled = (name: string): boolean => security?.isExpelled(name) ?? false;
 
     return new HostedData(
-      { name: this.name, root, runtime, policy: this.#policy, network: network.peers, repository },
+      { name: this.name, root, runtime, policy: this.#policy, network: network.peers, repository, isExpelled },
       startupStatus.joined,
     );
   }

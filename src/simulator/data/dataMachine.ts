@@ -1,4 +1,4 @@
-import { type DataOrder, DataPeer, type MachineData, type Replicated, servedKindOf } from '../../apps/hosting/index.ts';
+import { type DataOrder, DataPeer, type MachineData, type Replicated, servedKindOf, type VolumeState } from '../../apps/hosting/index.ts';
 import type { Random } from '../../foundation/base/index.ts';
 import type { Universe } from '../../foundation/world/simulated/index.ts';
 import type { Answer, Command } from '../../store/command/index.ts';
@@ -16,6 +16,7 @@ export interface DataNetwork {
   readonly machines: readonly DataMachine[];
   /** The share of the messages to and from the store that may take longer than their timeout. */
   readonly slowShare: number;
+  readonly droppedOut: Set<string>;
   startServer(machine: DataMachine): DataServer;
   /** Returns undefined while the store has no majority. */
   execute(command: Command): Answer | undefined;
@@ -60,6 +61,7 @@ export class DataMachine {
       nowMs: () => this.nowMs(),
       wallMs: () => this.nowMs(),
       newId: () => this.random.hex(8),
+      machines: () => new Map(this.#network.machines.map(({ name }) => [name, name])),
       allowsVolumes: () => true,
       specs: () => specs,
       report: () => this.#report(server),
@@ -94,6 +96,12 @@ export class DataMachine {
   }
 
   #report(server: DataServer): MachineData {
+    const states = server.report();
+    const [copy] = Object.values<VolumeState>({ ...states.databases, ...states.volumes });
+    const needsCopy = copy?.role === 'copying' || copy?.lineage === '' || copy?.defect !== undefined;
+
+    if (this.isFull || needsCopy) this.#network.droppedOut.add(this.name);
+
     return {
       relay: this.name,
       freeBytes: this.isFull ? 0 : 2 ** 40,
@@ -102,7 +110,7 @@ export class DataMachine {
       hasBackupFolder: false,
       folders: {},
       claims: {},
-      ...server.report(),
+      ...states,
     };
   }
 

@@ -1,4 +1,4 @@
-import { idOfRecord, type Replicated } from '../../apps/hosting/index.ts';
+import { copiesWanted, idOfRecord, type Replicated } from '../../apps/hosting/index.ts';
 import { AssertionError } from '../../foundation/base/index.ts';
 import { Universe } from '../../foundation/world/simulated/index.ts';
 import type { Answer, Command } from '../../store/command/index.ts';
@@ -26,6 +26,8 @@ export abstract class DataRun implements DataNetwork {
   readonly slowShare: number = 0.004;
   protected readonly violations = new Set<string>();
   protected readonly seen = new Set<Seen>();
+  /** The machines that were full or needed a new copy since they were last named. A decision may rest on an old report of that. */
+  readonly droppedOut = new Set<string>();
   /** The record in the store. */
   protected record: Replicated | undefined;
   protected commits = 0;
@@ -106,7 +108,11 @@ export abstract class DataRun implements DataNetwork {
     const answer = this.#records.execute(command, this.universe.nowMs);
     const ref = systemRecords.data.at(idOfRecord({ kind: this.kind, name: dataName } as Replicated));
     const isDecision = command.kind === 'transaction' && command.checks.some(({ key }) => key === ref.key);
-    if (answer.kind === 'executed' && isDecision) this.#onDecision(this.#records.read(ref) as Replicated);
+    if (answer.kind !== 'executed' || !isDecision) return answer;
+
+    const record = this.#records.read(ref) as Replicated;
+    this.#checkAlone(record);
+    this.#onDecision(record);
 
     return answer;
   }
@@ -121,10 +127,19 @@ export abstract class DataRun implements DataNetwork {
     this.#onDecision(record);
   }
 
+  #checkAlone({ isAlone, primary }: Replicated): void {
+    const sync = this.record?.sync;
+    if (!isAlone || !sync || this.machines.length < copiesWanted || this.droppedOut.has(sync)) return;
+
+    this.violations.add(`PG-21: ${primary} goes on without ${sync}, which can catch up`);
+  }
+
   #onDecision(record: Replicated): void {
     const { term, primary, sync, next, isAlone, isMoving, copies } = record;
     this.universe.note('', 'record', () => JSON.stringify({ term, primary, sync, next, isAlone, isMoving, copies }));
     if (term > 1) this.seen.add(`${this.kind} failover`);
+
+    if (record.sync !== this.record?.sync) this.droppedOut.delete(record.sync);
 
     this.record = record;
     this.checkCopies();

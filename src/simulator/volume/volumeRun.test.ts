@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { withoutStandby } from '../../apps/hosting/index.ts';
 import { dirtyStamp } from '../../apps/volume/index.ts';
 import { isDamaged, isMetadata } from './damage.ts';
 import { geometry, sectorCount, sectorsOf } from './medium.ts';
@@ -141,6 +142,21 @@ test.each([2, 3])('with %i peers a standby that is cut off stalls flushes for le
   expect(story.record).toMatchObject({ primary, isAlone: peers === 2 });
 });
 
+test('with three machines, flushes wait until one of two standbys is back (PG-21)', () => {
+  const story = new Story(3);
+  const { primary, sync, copies } = story.record;
+  const third = copies.find((peer) => peer !== primary && peer !== sync);
+  for (const peer of [sync, third]) story.stop(peer);
+  story.run(1);
+
+  expect(story.run(90)).toBe(0);
+  expect(story.record).toMatchObject({ sync, isAlone: false, isStalled: true });
+
+  story.machineOf(third).start();
+  expect(story.run(10)).toBeGreaterThan(0);
+  expect(story.record.isStalled).toBeUndefined();
+});
+
 test('an exposed volume waits for its machine, and a forced takeover keeps what it replaces (VOL-6)', () => {
   const story = new Story(2);
   const { primary, sync } = story.record;
@@ -172,6 +188,7 @@ test('returning copies get only the extents that differ, one copy after the othe
   const { primary, copies } = story.record;
   const others = copies.filter((peer) => peer !== primary);
   for (const peer of others) story.stop(peer);
+  story.replaceRecord(withoutStandby(story.record));
   story.run(12);
   story.rest();
 

@@ -19,6 +19,7 @@ import {
   isDataSet,
   type MachineData,
   noPeer,
+  type Replicated,
   servedKindOf,
   type Volume,
   withoutFigures,
@@ -26,6 +27,7 @@ import {
 import { decide, newRecord } from './decisions.ts';
 import { possibleLossOf } from './folderRules.ts';
 import {
+  awaitingMachinesMin,
   blindMsMax,
   busyDataTickMs,
   dataReportMs,
@@ -41,6 +43,8 @@ import { type DataHost, type DataMember, isStaying, type Note, type Situation, t
 export interface DataPeerHost extends LoopControlHost {
   newId(): string;
   readMembers(done: (members: readonly DataMember[]) => void): void;
+  /** By peer: its machine. That includes absent peers, until they are removed. */
+  machines(): ReadonlyMap<string, string>;
   /** Whether the system has the feature level for them. */
   allowsVolumes(): boolean;
   specs(): readonly DataSpec[];
@@ -121,11 +125,19 @@ export class DataPeer {
     return this.#hosts.size;
   }
 
+  /** PG-21: whether commits wait for a standby that can catch up. */
+  get requiresStandby(): boolean {
+    const machineCount = new Set(this.#host.machines().values()).size;
+
+    return this.#control.settings.standby === 'required' && machineCount >= awaitingMachinesMin;
+  }
+
   get #isBusy(): boolean {
+    const isOpening = (set: Replicated): boolean => set.sync === noPeer && !set.isAlone && !set.isWaiting && !set.isStalled;
     const isChanging = (set: AnySet): boolean =>
       set.kind === 'folder'
         ? set.openFor === '' && [...this.#hosts.values()].some(({ claims }) => set.name in claims)
-        : set.isMoving || set.next !== noPeer || (set.sync === noPeer && !set.isAlone && !set.isWaiting);
+        : set.isMoving || set.next !== noPeer || isOpening(set);
     const isWaking = (set: AnySet): boolean => set.kind === 'database' && set.sleep?.phase === 'waking';
     const isHeld = (set: AnySet): boolean => set.kind !== 'folder' && set.hold !== undefined;
 
@@ -284,9 +296,11 @@ export class DataPeer {
     this.#passes++;
     let upkeepCount = this.sets.filter((set) => specOf(set, specs)?.isIdle && !isStopped(set)).length;
     const siblingsOf = siblingsIn(this.sets.filter((set) => specOf(set, specs) !== undefined));
+    const awaitedPeers = this.requiresStandby ? new Set(this.#host.machines().keys()) : undefined;
     const situationFor = (scope: string, name: string): Situation => ({
       self,
       hosts,
+      awaitedPeers,
       siblings: siblingsOf(name),
       upkeepCount,
       wallMs: this.#host.wallMs(),

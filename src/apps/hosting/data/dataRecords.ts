@@ -28,6 +28,10 @@ export interface SynchronousSet extends DataSet {
   readonly lastWhole?: string | undefined;
   /** Commits wait for no standby (PG-5). */
   readonly isAlone: boolean;
+  /** No standby follows, and the primary may not go on alone (PG-21). */
+  readonly isStalled?: true | undefined;
+  /** The last lineage that had a named standby in an earlier term. Its first copies are complete. */
+  readonly mirroredLineage?: string | undefined;
   /** Names one history. A restore or a forced failover begins a new one, and the other copies are made again. */
   readonly lineage: string;
   /** Until the primary has the lineage: `new`, or the lineage that it continues. Otherwise empty. */
@@ -471,7 +475,21 @@ export function withPrimary<T extends Replicated>(set: T, primary: string): T {
     term,
     primary,
     lastWhole: set.primary,
+    isStalled: undefined,
+    mirroredLineage: set.sync === noPeer ? set.mirroredLineage : set.lineage,
   };
+}
+
+/** PG-3: returns the record with which commits wait for no standby. The named one loses its right to take over. */
+export function withoutStandby<T extends Replicated>(set: T): T {
+  const lastWhole = set.sync === noPeer ? set.lastWhole : set.sync;
+
+  return { ...set, sync: noPeer, next: noPeer, isAlone: true, isStalled: undefined, lastWhole };
+}
+
+/** PG-21: whether commits wait until a standby catches up. `own`: the state of the primary. */
+export function awaitsStandby({ isStalled, isAlone, sync }: Replicated, own: CopyState | undefined): boolean {
+  return isStalled === true && !isAlone && own?.role === 'primary' && !own.standbys.includes(sync);
 }
 
 /** Returns the other peer that has all acknowledged commits; `noPeer` if there is none. */

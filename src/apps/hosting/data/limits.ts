@@ -40,6 +40,10 @@ export const aloneAfterMs = 5_000;
 export const firstStandbyMsMax = 30_000;
 /** The same for a volume that has lost its named standby. Its flushes have waited 4 s by then, and may wait 10 s. */
 export const volumeAloneAfterMs = 2_000;
+/** From this many machines on, commits wait for a standby. With fewer, the loss of one machine would stop them. */
+export const awaitingMachinesMin = 3;
+/** A standby with less free space stops following, or is about to. Waiting for it would also stop the deletions that help. */
+export const standbyRoomBytesMin = 384 * 1024 * 1024;
 /** A copy whose peer is absent, or that fails, is replaced after this time. */
 export const replaceCopyMs = 60_000;
 /** A peer gets a copy only if this much space remains. Below it a primary moves to a standby with twice as much. */

@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { Durations } from '../durations.ts';
+import { withPrimary } from './dataRecords.ts';
 import { aloneAfterMs, betterStandbyMs, firstStandbyMsMax } from './limits.ts';
 import { decideAsPrimary } from './primaryRules.ts';
 import { bestStandby } from './standbyChoice.ts';
@@ -18,8 +19,10 @@ const database = {
   archiver: '',
 };
 
+const absent = {};
+
 /** The record that primary a writes after the situation has lasted for some time. */
-function decided(sync, peers, forMs = 0, siblings = []) {
+function decided(sync, peers, forMs = 0, siblings = [], { record, awaitedPeers } = {}) {
   const hostOf = (peer) => {
     const role = peer === 'a' ? 'primary' : 'standby';
     const state = { role, term: 2, lineage: 'l', timeline: 1, standbys: ['b', 'c'], figures: { bytes: 0 } };
@@ -34,19 +37,20 @@ function decided(sync, peers, forMs = 0, siblings = []) {
       ...peers[peer],
     };
   };
-  const hosts = new Map(database.copies.map((peer) => [peer, hostOf(peer)]));
+  const hosts = new Map(database.copies.filter((peer) => peers[peer] !== absent).map((peer) => [peer, hostOf(peer)]));
   const durations = new Durations();
   const situation = {
     self: hosts.get('a'),
     hosts,
     siblings,
+    awaitedPeers,
     mayHeal: () => true,
     hasLasted: durations.hasLasted.bind(durations),
   };
 
   return [0, forMs].map((nowMs) => {
     durations.beginPass(nowMs, true);
-    return decideAsPrimary({ ...database, sync }, 1, situation)?.record;
+    return decideAsPrimary({ ...database, sync, ...record }, 1, situation)?.record;
   })[1];
 }
 
@@ -121,4 +125,50 @@ test('after a planned move the primary waits longer for a standby than after a c
   expect(isAlone(false, aloneAfterMs)).toBe(true);
   expect(isAlone(true, aloneAfterMs)).toBeUndefined();
   expect(isAlone(true, firstStandbyMsMax)).toBe(true);
+});
+
+const copy = (state) => ({ databases: { x: { role: 'standby', term: 2, lineage: 'l', timeline: 1, ...state } } });
+const leading = (state) => copy({ role: 'primary', figures: { bytes: 0 }, ...state });
+const full = { ...copy({ role: 'failed' }), freeBytes: 0 };
+const copying = copy({ role: 'copying', lineage: '' });
+const failedOver = withPrimary({ ...database, term: 1, primary: 'b', sync: 'a' }, 'a');
+
+/** What the primary of a system with three machines does after a long time without a standby. */
+function withoutFollowers(peers, record, members = 'abc') {
+  const all = { a: leading({ standbys: [] }), ...peers };
+
+  return decided('b', all, 3_600_000, [], { record, awaitedPeers: new Set(members) });
+}
+
+test.each([
+  ['both standbys are away', { b: absent, c: absent }],
+  ['both are cut off', { b: copy({ timeline: 0 }), c: copy({ timeline: 0 }) }],
+  ['one is full, and the other away', { b: full, c: absent }],
+  ['one gets its first copy, and the other starts', { b: copy({ role: 'starting' }), c: copying }],
+  ['both are away after a failover', { b: absent, c: absent }, failedOver],
+])('PG-21: commits wait if %s', (_, peers, record) => {
+  expect(withoutFollowers(peers, record)).toMatchObject({ isStalled: true, next: '' });
+  expect(withoutFollowers(peers, { ...record, isStalled: true })).toBeUndefined();
+});
+
+test.each([
+  ['both standbys are full', { b: full, c: full }],
+  ['both are copied anew', { b: copy({ role: 'copying' }), c: copying }],
+  ['one has no room for its new copy', { b: { ...full, freeBytes: 2 ** 29 }, c: copying }],
+  ['the absent one was removed', { b: absent, c: copying }, { isStalled: true }, 'acd'],
+  ['the database is new', { b: absent, c: absent }, { sync: '' }],
+  ['it was restored', { b: absent, c: copying }, { ...failedOver, mirroredLineage: 'former' }],
+])('PG-21: the primary goes on alone if %s', (_, peers, record, members) => {
+  expect(withoutFollowers(peers, record, members)).toMatchObject({ isAlone: true, sync: '', isStalled: undefined });
+});
+
+test('PG-21: a drained standby stays named, or is named, while no other one follows', () => {
+  const peers = { a: leading({ standbys: ['b'], confirmed: 1 }), b: { isLeaving: true }, c: absent };
+
+  expect(withoutFollowers(peers)).toBeUndefined();
+  expect(withoutFollowers(peers, { sync: 'c', isStalled: true })).toMatchObject({ next: 'b' });
+  expect(withoutFollowers(peers, { sync: 'c', isStalled: true, next: 'b' })).toMatchObject({
+    sync: 'b',
+    isStalled: undefined,
+  });
 });

@@ -1,6 +1,7 @@
 import { canHoldVolumes, canRun, placeCopies } from './copyPlacement.ts';
 import { hasDefect } from './damageRules.ts';
 import {
+  awaitsStandby,
   type CopyState,
   copyOn,
   type Database,
@@ -8,6 +9,7 @@ import {
   noPeer,
   type Replicated,
   type Volume,
+  withoutStandby,
   withPrimary,
 } from './dataRecords.ts';
 import { claimantOf } from './folderRules.ts';
@@ -24,7 +26,7 @@ import {
 import { bestForBackups } from './restoreRules.ts';
 import { sharedStandbyOf } from './siblings.ts';
 import { isStaying, type Situation, type Step } from './situation.ts';
-import { bestStandby } from './standbyChoice.ts';
+import { bestStandby, mustAwaitStandby } from './standbyChoice.ts';
 
 /** A database or a volume, as its running primary sees it. */
 interface Primary {
@@ -73,7 +75,10 @@ function confirmFiles(set: Replicated): Step<Replicated> {
  */
 function isFollowing(peer: string, set: Replicated, own: CopyState, situation: Situation): boolean {
   const state = copyOn(situation.hosts.get(peer), set);
-  if (state?.lineage !== set.lineage || !isStaying(peer, situation) || !own.standbys.includes(peer)) return false;
+  if (state?.lineage !== set.lineage || !own.standbys.includes(peer)) return false;
+  // A drained peer may run for days, and is better than commits that wait.
+  if (!isStaying(peer, situation) && !awaitsStandby(set, own)) return false;
+
   return state.role === 'standby' && state.timeline === own.timeline && !hasDefect(peer, set, situation);
 }
 
@@ -81,10 +86,10 @@ function isFollowing(peer: string, set: Replicated, own: CopyState, situation: S
 function confirmStandby({ set, own, situation }: Primary, version: number): Step<Replicated> | undefined {
   const { next, sync, isAlone } = set;
   // A standby that stops may exit before it learns of its role. If all peers stop, the last writes need the named one.
-  if (situation.hosts.get(next)?.isLeaving) return { record: { ...set, next: noPeer } };
+  if (situation.hosts.get(next)?.isLeaving && !awaitsStandby(set, own)) return { record: { ...set, next: noPeer } };
 
   if (own.confirmed === version) {
-    const record = { ...set, sync: next, next: noPeer, isAlone: false, lastWhole: undefined };
+    const record = { ...set, sync: next, next: noPeer, isAlone: false, isStalled: undefined, lastWhole: undefined };
     if (sync === noPeer && !isAlone) return { record };
     const cause = own.standbys.includes(sync) ? `it replaces ${sync}` : `${sync} does not answer any more`;
     return { record, note: { change: 'standby', peer: next, reason: isAlone ? 'it has caught up' : cause } };
@@ -93,14 +98,14 @@ function confirmStandby({ set, own, situation }: Primary, version: number): Step
   return isSilent ? { record: { ...set, next: noPeer } } : undefined;
 }
 
-/** Begins to name a standby if none is named or the named one is lost. Without any, the primary goes on alone. */
+/** Begins to name a standby if none is named or the named one is lost. Without any, commits wait or go on alone. */
 function replaceStandby({ set, own, followers, situation }: Primary): Step<Replicated> | undefined {
   const { sync, preferred } = set;
   const { hosts, hasLasted } = situation;
   const isSilent = hasLasted(`silent ${sync}`, !own.standbys.includes(sync), standbySilentMs);
   const isLost = sync === noPeer || isSilent || hosts.get(sync)?.isLeaving === true || hasDefect(sync, set, situation);
   if (followers.includes(preferred) && sync !== preferred) return { record: { ...set, next: preferred } };
-  if (!isLost) return undefined;
+  if (!isLost) return withStall(set, false);
 
   const next = bestStandby(
     followers.filter((peer) => peer !== sync),
@@ -118,7 +123,7 @@ function replaceStandby({ set, own, followers, situation }: Primary): Step<Repli
 function goOnAlone(set: Replicated, { standbys }: CopyState, situation: Situation): Step<Replicated> | undefined {
   const { primary, copies } = set;
   const { self, hosts, hasLasted } = situation;
-  if (set.isAlone || self.isLeaving) return undefined;
+  if (set.isAlone) return undefined;
 
   // A copy of an existing database may take hours, so only a new database waits for one.
   const isNew = !hasOpened(set);
@@ -131,9 +136,14 @@ function goOnAlone(set: Replicated, { standbys }: CopyState, situation: Situatio
   const isLate = hasLasted('no standby', true, hasLostStandby ? volumeAloneAfterMs : usualMs);
   if (!isLate && copies.some(isComing)) return undefined;
 
-  const note = { change: 'alone', peer: primary, reason: 'no standby follows it' } as const;
-  const lastWhole = set.sync === noPeer ? set.lastWhole : set.sync;
-  return { record: { ...set, sync: noPeer, isAlone: true, lastWhole }, note };
+  if (mustAwaitStandby(set, situation)) return withStall(set, !standbys.includes(set.sync));
+  if (self.isLeaving) return undefined;
+
+  return { record: withoutStandby(set), note: { change: 'alone', peer: primary, reason: 'no standby follows it' } };
+}
+
+function withStall(set: Replicated, isStalled: boolean): Step<Replicated> | undefined {
+  return isStalled === Boolean(set.isStalled) ? undefined : { record: { ...set, isStalled: isStalled || undefined } };
 }
 
 /** Begins to name a standby that is nearer, in another failure domain, or that of a sibling. The first one is named for being ready first. */

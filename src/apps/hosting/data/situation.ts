@@ -20,6 +20,8 @@ export interface Situation {
   readonly self: DataHost;
   /** By name, including this peer. */
   readonly hosts: ReadonlyMap<string, DataHost>;
+  /** The peers for whose copies commits wait, also absent ones (PG-21). Missing: a primary may go on alone. */
+  readonly awaitedPeers?: ReadonlySet<string> | undefined;
   /** Whether the policy and operators allow a repair that is due. If the loop only advises, the note is recorded. */
   mayHeal(set: AnySet, note?: Note): boolean;
   /** Whether a condition holds, and has held in each pass for this long. `key` names the condition. */

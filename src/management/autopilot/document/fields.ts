@@ -130,6 +130,13 @@ export const fields: Readonly<Record<SettingPath, Field>> = {
     about: 'a Redis script is aborted after the work that Redis does in this time',
     alsoCalled: ['lua-time-limit', 'busy-reply-threshold'],
   },
+  standby: {
+    name: 'guardrails.standby',
+    notation: choice(['required', 'optional']),
+    about:
+      'required: with three or more machines, writes to a database or a volume wait for a standby. optional: they go on with one copy after a few seconds',
+    alsoCalled: ['synchronous-mode-strict', 'alone'],
+  },
   'authority.configure': {
     name: 'loops.configure',
     notation: authority,

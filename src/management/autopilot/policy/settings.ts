@@ -35,6 +35,8 @@ export interface Settings {
   readonly instanceBytesMax: number;
   /** A script may do the work that Redis does in this time, in milliseconds. */
   readonly scriptBudgetMs: number;
+  /** `optional`: a database or a volume whose standbys are away goes on alone, also with three or more machines. */
+  readonly standby: 'required' | 'optional';
   /** The authority of the loops of each axis. */
   readonly authority: Readonly<Record<Axis, Authority>>;
   /** Public services without a domain get a name below this one. */
@@ -130,6 +132,7 @@ export const defaultSettings: Settings = {
   instancesMax: 100,
   instanceBytesMax: 1024 * 1024 * mebibyte,
   scriptBudgetMs: 1_000,
+  standby: 'required',
   sleepAfterMs: neverSleeps,
   commands: 'private',
   authority: { configure: 'act', heal: 'act', tune: 'act', protect: 'act' },

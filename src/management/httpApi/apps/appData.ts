@@ -78,6 +78,8 @@ export interface DataReport {
   readonly discardedOn?: string;
   /** The servers of a database are stopped or starting, because its application sleeps. */
   readonly isAsleep?: true;
+  /** Writes wait while no standby follows. */
+  readonly requiresStandby?: true;
   /** The primary of a database has lost pages of this file, which the standby on `peer` has. */
   readonly lostPages?: { readonly path: string; readonly peer: string };
   /** All connections of a database are in use. */

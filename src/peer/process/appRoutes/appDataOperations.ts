@@ -49,11 +49,15 @@ export const appDataOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /app-data/:name/:service/lead',
-    action: 'make {peer} the primary of {name}.{service}[, even if commits are lost{lose-commits}]',
-    input: { peer: required('PEER'), 'lose-commits': flag },
-    summary: 'Begins to make a peer the primary',
+    action: 'make {peer} the primary of {name}.{service}[, even if commits are lost{lose-commits}][, without a standby{alone}]',
+    input: { peer: required('PEER'), 'lose-commits': flag, alone: flag },
+    summary: 'Begins to make a peer the primary. With `alone`, the primary stops waiting for a standby',
     run: async ({ data }, input, context) =>
-      replyTo(await data.admin.lead(nameOf(context), input.peer, input['lose-commits'])),
+      replyTo(
+        input.alone
+          ? await data.admin.leadAlone(nameOf(context), input.peer)
+          : await data.admin.lead(nameOf(context), input.peer, input['lose-commits']),
+      ),
   }),
   operation({
     ...change,

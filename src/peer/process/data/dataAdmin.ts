@@ -40,7 +40,7 @@ import { beginRestore, type DatabaseRestoreRequest } from './databaseRestore.ts'
 import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
 import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';
 import { imageProblem, optionsProblem } from './postgresCheck.ts';
-import { promoted } from './promotion.ts';
+import { leftAlone, promoted } from './promotion.ts';
 import { claimProblemOf, isBegunBy, type Requester, restoreOriginOf } from './requester.ts';
 import { converting, keepLimitWarnings, newFolderWarning, volumeLevelProblem } from './volumeChecks.ts';
 
@@ -49,6 +49,7 @@ export interface DataAdminHost {
   readonly repository: SystemRepository;
   members(): Promise<readonly string[]>;
   backupFolder(): Promise<string | undefined>;
+  requiresStandby(): boolean;
   /** Makes this peer read the records at once. */
   changed(): void;
   /** An operator has replaced a primary that was down. */
@@ -217,6 +218,11 @@ export class DataAdmin {
     return led;
   }
 
+  /** Lets a primary whose writes wait go on without a standby, until one follows again. */
+  leadAlone(name: string, peer: string): Promise<Result<AnySet, string>> {
+    return this.#change(name, (set, { hosts }) => leftAlone(set, peer, hosts));
+  }
+
   /** Begins to restore a database. It serves until the restored copy is ready. */
   async restore(name: string, request: DatabaseRestoreRequest, requester: Requester): Promise<Result<AnySet, string>> {
     const { root } = this.#host;
@@ -347,6 +353,7 @@ export class DataAdmin {
       ),
       specs: [...apps.value.values()].flatMap(dataSpecsOf),
       backupFolder,
+      requiresStandby: this.#host.requiresStandby(),
     };
   }
 }

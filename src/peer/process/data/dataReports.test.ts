@@ -35,3 +35,14 @@ test.each([
   const [report] = dataReports({ sets: [volume], hosts, specs: [{ kind: 'folder', name: 'shop.db' }] });
   expect(report.problem).toMatch(problem);
 });
+
+test('PG-21: writes that wait are an outage, with the command and the setting that end it', () => {
+  const roles = { primary: 'a', copies: ['a', 'b', 'c'], sync: 'b', isStalled: true };
+  const database = { kind: 'database', id: '1', name: 'shop.db', ...roles };
+  const own = { role: 'primary', isOpen: true, standbys: [], figures: { bytes: 0 } };
+  const hosts = new Map([['a', { peer: 'a', majors: [], databases: { 1: own }, folders: {} }]]);
+
+  expect(dataReports({ sets: [database], hosts, specs: [database] })).toMatchObject([
+    { state: 'unavailable', problem: expect.stringMatching(/promote shop.db a --alone, or set guardrails.standby/) },
+  ]);
+});

@@ -1,5 +1,6 @@
 import {
   type AnySet,
+  awaitsStandby,
   backupStateOn,
   canHoldVolumes,
   canRun,
@@ -29,6 +30,7 @@ export interface DataSnapshot {
   readonly specs: readonly DataSpec[];
   /** The backup folder of the policy, if it has one. */
   readonly backupFolder: string | undefined;
+  readonly requiresStandby?: boolean;
 }
 
 type Details = Omit<DataReport, 'app' | 'service' | 'kind' | 'primary' | 'term'>;
@@ -48,6 +50,7 @@ export function dataReports(snapshot: DataSnapshot): readonly DataReport[] {
       primary,
       term,
       spareCopies: spareCopiesOf(set, details.bytes, snapshot),
+      ...(snapshot.requiresStandby && set.kind !== 'folder' && { requiresStandby: true }),
       ...details,
       ...lastBackupOf(set, details, snapshot),
       ...unused,
@@ -268,8 +271,16 @@ function outageOf(set: Replicated, hosts: DataSnapshot['hosts']): string {
     return sync === '' || hosts.get(sync)?.volumes?.[set.id]?.lacksData
       ? waitingText(name, primary, set.kind === 'volume' ? 'writes' : 'commits') + bestCopyText(set, hosts)
       : `${primary} does not answer`;
+  if (awaitsStandby(set, own)) return stalledText(set);
   if (own?.role === 'primary' && own.term === term) return own.isOpen ? '' : 'it waits for a standby';
   return own?.problem ? `it fails on ${primary}: ${own.problem}` : `it starts on ${primary}`;
+}
+
+function stalledText({ name, primary, copies }: Replicated): string {
+  const standbys = copies.filter((peer) => peer !== primary).join(' or ');
+  const ways = `run selfman apps promote ${name} ${primary} --alone, or set guardrails.standby: optional in the policy`;
+
+  return `its writes wait for the standby on ${standbys}. To accept writes that only ${primary} has, ${ways}`;
 }
 
 /** Returns a further sentence about the best peer for a forced failover; empty if that is unknown. */

@@ -1,5 +1,5 @@
 import { createHmac } from 'node:crypto';
-import { CalmWatch, calmPassMs, DataPeer, dataSources } from '../../../apps/hosting/index.ts';
+import { CalmWatch, calmPassMs, DataPeer, dataReportMs, dataSources } from '../../../apps/hosting/index.ts';
 import { levelFor } from '../../../foundation/base/index.ts';
 import type { PeerNetwork } from '../../../foundation/network/index.ts';
 import type { LoopReport } from '../../../management/autopilot/index.ts';
@@ -23,6 +23,7 @@ export interface HostedDataInit {
   readonly policy: SystemPolicy;
   readonly repository: SystemRepository;
   readonly network: Pick<PeerNetwork, 'pathTo' | 'jitterMsTo'>;
+  readonly isExpelled?: (peer: string) => boolean;
 }
 
 /** The databases and kept folders, as one peer runs them and shows them to operators. */
@@ -32,12 +33,14 @@ export class HostedData {
   /** Missing if this peer runs no applications. */
   readonly #peer: DataPeer | undefined;
   readonly #watch: CalmWatch;
-  #allowsVolumes = false;
+  /** The feature level, the machine of each peer, and when both were read. */
+  #system = { level: 0, machines: new Map<string, string>(), readMs: Number.NEGATIVE_INFINITY };
   #timer: NodeJS.Timeout | undefined;
   #state: 'joining' | 'idle' | 'running' | 'due' | 'over' = 'joining';
 
   /** `joined` resolves when the peer belongs to a system. */
-  constructor({ name, root, runtime, policy, network, repository }: HostedDataInit, joined: Promise<unknown>) {
+  constructor(init: HostedDataInit, joined: Promise<unknown>) {
+    const { name, root, runtime, policy, network, repository } = init;
     const { runner } = runtime;
     this.stores = new StoreAdmin(root);
     this.admin = new DataAdmin({
@@ -52,6 +55,7 @@ export class HostedData {
         const found = await policy.read(policyMsMax);
         return found.ok ? found.value?.values.backup?.folder : undefined;
       },
+      requiresStandby: () => this.#peer?.requiresStandby ?? false,
       onFailover: (set) => this.#peer?.recordManualFailover(set),
       changed: () => this.#onNews(),
     });
@@ -69,7 +73,7 @@ export class HostedData {
       wallMs: Date.now,
       newId: newDataId,
       readMembers: async (done) => {
-        this.#allowsVolumes ||= (await root.state()).versions.level >= levelFor.volumes;
+        await this.#readSystemIfDue(init);
 
         const members = await root.request(root.apps.members, {});
         done(
@@ -80,7 +84,8 @@ export class HostedData {
           })),
         );
       },
-      allowsVolumes: () => this.#allowsVolumes,
+      machines: () => this.#system.machines,
+      allowsVolumes: () => this.#system.level >= levelFor.volumes,
       specs: () => runner.data.specs,
       follow: (order, isNeeded) => {
         const key = createHmac('sha256', runtime.deployKey).update('data tier').digest('hex');
@@ -130,6 +135,19 @@ export class HostedData {
   /** Makes this peer read the records at once. */
   changed(): void {
     this.#onNews();
+  }
+
+  /** The state of a peer is too large for each pass. A level that is about to rise decides the kind of new data. */
+  async #readSystemIfDue({ root, isExpelled }: HostedDataInit): Promise<void> {
+    const readMs = performance.now();
+    if (readMs - this.#system.readMs < dataReportMs && this.#system.level >= levelFor.volumes) return;
+
+    const { view, withoutData, versions } = await root.state();
+    const holders = view === undefined ? [] : withoutData.leaveOut(view).peers;
+    const members = holders.filter(({ name, status }) => status !== 'left' && !isExpelled?.(name));
+    const machines = new Map(members.map(({ name, zone, host }) => [name, host ? `${zone}/${host}` : name]));
+
+    this.#system = { level: versions.level, machines, readMs };
   }
 
   #onNews(): void {

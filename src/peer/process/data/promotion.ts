@@ -1,11 +1,13 @@
 import {
   type AnySet,
+  awaitsStandby,
   canRun,
   copyOn,
   type Folder,
   type Replicated,
   type Volume,
   withFailover,
+  withoutStandby,
   withPrimary,
 } from '../../../apps/hosting/index.ts';
 import { failure, type Result, success } from '../../../foundation/base/index.ts';
@@ -30,6 +32,22 @@ export function promoted(set: AnySet, promotion: Promotion, hosts: Hosts): Resul
   if (set.kind === 'volume' && set.former !== undefined) return failure(`${set.name} is being converted`);
 
   return set.kind === 'folder' ? promotedFolder(set, promotion, hosts) : promotedReplica(set, promotion, hosts);
+}
+
+/** PG-21: returns the record with which a primary goes on without a standby, on the order of an operator. */
+export function leftAlone(set: AnySet, peer: string, hosts: Hosts): Result<AnySet, string> {
+  const { name, primary } = set;
+  if (set.kind === 'folder') return failure(`${name} is a copied folder, which has no standby`);
+  if (peer !== primary) return failure(`--alone takes the primary of ${name}, which is ${primary}`);
+  if (set.isAlone) return success(set);
+
+  const own = copyOn(hosts.get(primary), set);
+  if (!awaitsStandby(set, own)) return failure(`the writes of ${name} wait for no standby. See selfman apps data`);
+
+  // VOL-13: the other copies keep their rights until this one has passed its check.
+  if (hosts.get(primary)!.volumes?.[set.id]?.isUnchecked) return failure(`${name} is being checked. Try again`);
+
+  return success(withoutStandby(set));
 }
 
 function promotedFolder(folder: Folder, { peer, mayLose }: Promotion, hosts: Hosts): Result<Folder, string> {
