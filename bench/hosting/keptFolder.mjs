@@ -24,11 +24,12 @@ export const experiment = {
     process.env.SELFMAN_VOLUMES = 'off';
 
     return DataSystem.with(notesApp, async (apps) => {
-      const all = await rounds(20, (i) => loseHolder(apps, (peer) => apps.crash(peer, i % 4 !== 3)));
+      const giveUp = (peer, isWhole) => apps.crash(peer, isWhole).then(() => apps.giveUpHolder());
+      const all = await rounds(20, (i) => loseHolder(apps, (peer) => giveUp(peer, i % 4 !== 3)));
       const [broken, seconds] = [sumOf(all, 'broken'), mostOf(all, 'lostSeconds')];
       return {
         method:
-          '20 rounds. Four clients store uploads and rows in SQLite. In 15 rounds all processes that the peer has started die with it. After each round `integrity_check` runs, and the uploads are compared.',
+          '20 rounds. Four clients store uploads and rows in SQLite. In 15 rounds all processes that the peer has started die with it. `apps promote --lose-commits` then chooses the newest copy. After each round `integrity_check` runs, and the uploads are compared.',
         columns: ['acknowledged', 'lost', 'broken files', 'most seconds of lost commits', 'longest time without one'],
         rows: [[sumOf(all, 'commits'), sumOf(all, 'missing'), broken, seconds, mostOf(all, 'pauseSeconds')]],
         goals: [

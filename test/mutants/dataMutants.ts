@@ -49,16 +49,16 @@ export const dataMutants: readonly Mutant[] = [
 
 export const folderMutants: readonly StoryMutant[] = [
   {
-    name: 'any copy of a folder takes over',
-    about: 'A copy that is hours old continues after a crash (KEEP-3).',
+    name: 'a copy of a folder takes over',
+    about: 'A copy that lacks the last writes continues after a crash (KEEP-3).',
     file: 'apps/hosting/data/folderRules.ts',
-    find: 'const able = folder.current.filter(',
-    replace: 'const able = folder.copies.filter(',
+    find: 'if (!isNew || (isRestoring(folder)',
+    replace: 'if ((isRestoring(folder)',
     story: 'apps/hosting/data/folderRules.test.ts',
   },
   {
     name: 'a copy of a pinned folder stays current',
-    about: 'The torn files of MariaDB continue after a crash (CONT-6).',
+    about: 'The torn files of MariaDB count as a copy (CONT-6).',
     file: 'apps/hosting/data/folderRules.ts',
     find: 'pinnedBy === undefined ? folder.current : []',
     replace: 'folder.current',

@@ -54,8 +54,9 @@ test('a conversion whose machine is killed at any step loses nothing (VOL-10)', 
     await expect.poll(() => isReached(apps, holder, app), { ...patience, interval: 5 }).toBe(true);
     await apps.crash(holder, true);
 
-    // The machine stays away, or returns at once.
-    if (i % 2 === 0) await expectWhole();
+    // The machine stays away until no unfinished volume is left, or returns at once. A copied folder waits for it.
+    const isSettled = (report) => report !== undefined && !(report.isVolume && report.isConverting);
+    if (i % 2 === 0) await expect.poll(() => apps.data(app), patience).toSatisfy(isSettled);
     await apps.system.start(holder);
     await command;
     await expectWhole();

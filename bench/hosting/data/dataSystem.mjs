@@ -78,6 +78,18 @@ export class DataSystem extends DeployedApps {
     return report;
   }
 
+  /** Gives up the last writes of a copied folder whose peer is gone, and goes on with its newest copy. */
+  async giveUpHolder(app = 'shop') {
+    let peer;
+    const isAdvised = async () => {
+      [, peer] = /The newest copy is on (\S+)/.exec((await this.data(app))?.problem) ?? [];
+      return peer !== undefined;
+    };
+
+    await this.system.until('a folder that waits', isAdvised, 90_000);
+    await this.selfman(['apps', 'promote', `${app}.web`, peer, '--lose-commits']);
+  }
+
   /** The URL of the database at the gate of a peer. */
   async urlAt(peer, app = 'shop') {
     return (await this.selfman(['run', app, '--', 'printenv', 'DATABASE_URL'], { at: peer })).trim();

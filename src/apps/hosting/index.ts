@@ -134,7 +134,7 @@ export {
   withPrimary,
 } from './data/dataRecords.ts';
 export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/folderRestore.ts';
-export { withFailover } from './data/folderRules.ts';
+export { newestCopyOf, withFailover } from './data/folderRules.ts';
 export { withKeepHistory } from './data/keepList.ts';
 export {
   copiesWanted,

@@ -14,6 +14,7 @@ import { shortDigest } from './containers/imageOrder.ts';
 import { canRunOn } from './containers/requirements.ts';
 import { isStepIn } from './containers/startOrder.ts';
 import { dataNameOf } from './data/dataOrder.ts';
+import { folderPatienceMs } from './data/limits.ts';
 import { isCutOffFromVolume, isFencedByVolume, peerOfVolume } from './data/volumePlacement.ts';
 import { type AppPlacements, type Host, type InstanceReport, isHealthy, type Placement } from './instance.ts';
 import { homeSettledMs, onceStartMs } from './limits.ts';
@@ -225,6 +226,21 @@ class PlacementPlan {
 
     const lacksFolder = part.service?.keep !== undefined && this.#copyOn(host, part) === 'none';
     return !lacksFolder && !this.snapshot.hasFailed(part.name, part.release, host.peer);
+  }
+
+  /** KEEP-3: whether an instance has waited too long for a copied folder, and could run on the peer that has it. */
+  mustGoToFolder(part: Part, placement: Placement): boolean {
+    if (part.service?.keep === undefined || this.isRouted(placement) || this.pinOf(part) !== undefined) return false;
+
+    const { app, hosts, hasFailed, ageMs } = this.snapshot;
+    const holders = hosts.filter((host) => this.#copyOn(host, part) === 'primary');
+    const [holder] = holders;
+    if (holder === undefined || holders.some(({ peer }) => peer === placement.peer)) return false;
+    if (holder.isLeaving || holder.volumes?.includes(dataNameOf(app.name, keeperOf(part.service)))) return false;
+
+    const isFit = !this.isAvoided(part, holder) && !hasFailed(part.name, part.release, holder.peer);
+    const hasRoom = this.bestFor({ ...part, peer: holder.peer }, []) !== undefined;
+    return isFit && hasRoom && ageMs(`folder ${placement.id}`) >= folderPatienceMs;
   }
 
   #copyOn({ folders }: Host, { name, service }: Part): 'primary' | 'current' | 'none' {
@@ -450,7 +466,7 @@ function placeOnce(part: Part, placed: readonly Placement[], plan: PlacementPlan
     const host = hosts.find((one) => one.peer === peer);
     if (host === undefined) return goneMs(peer) < onceStartMs + part.stopMs && !plan.isFenced(part);
     if (host.isLeaving || peer !== (plan.pinOf(part) ?? peer)) return false;
-    if (isCutOffFromVolume(plan.snapshot, part.service, host)) return false;
+    if (isCutOffFromVolume(plan.snapshot, part.service, host) || plan.mustGoToFolder(part, placement)) return false;
     if (host.isQuarantined && !part.isStep && plan.canEvacuate(part, [])) return false;
     if (isPreparingRollback(plan.snapshot) && plan.isRouted(placement)) return true;
 

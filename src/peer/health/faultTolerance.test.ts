@@ -58,6 +58,7 @@ test.each([
     },
   ],
   ['0 failures', { folder: { copies: [{ peer: 'b', state: 'following', lag: 50_000 }] } }],
+  ['0 failures', { folder: { standby: '' } }],
   ['unavailable', { folder: { state: 'unavailable' } }],
   ['unknown', { sources: { apps: undefined } }],
   ['1 failure, but perhaps not that of a', { machine: { forwarded: [{ to: 'c', via: 'a' }] } }],

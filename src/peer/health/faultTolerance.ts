@@ -36,10 +36,8 @@ export function toleranceOf({ status, apps, peers }: Observation): FaultToleranc
 function toleranceOfData(data: DataReport): number {
   if (data.state !== 'ok') return data.state === 'unavailable' ? -1 : 0;
 
-  // Only the named standby may take over a database or a volume (PG-2).
-  const isCopied = data.kind === 'folder' && !data.isVolume;
-  const successors = currentCopies(data).filter(({ peer }) => isCopied || peer === data.standby);
-  return successors.length;
+  // Only a named standby takes over by itself (PG-2), and a copied folder has none (KEEP-3).
+  return currentCopies(data).filter(({ peer }) => peer === data.standby).length;
 }
 
 /** Returns a text such as `1 failure`. */

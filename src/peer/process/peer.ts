@@ -310,9 +310,9 @@ export class Peer {
     // would be unreachable.
     if ((await seats.leave()) === 'not yet') return 'not yet';
 
-    // Only a member can hand over. Later, the others would continue its databases and folders as after a crash.
+    // Only a member can hand over. Later, the others would treat its databases and folders as after a crash.
     await this.#apps.handOver();
-    if (this.#stopped !== undefined) return 'not yet';
+    if (this.#stopped !== undefined || (await this.#data.admin.holdsFolder(this.name))) return 'not yet';
 
     root.send(root.lifecycle.leave);
     // Not `this.ended`: it waits for the HTTP server to close, which waits for the response to this very request.

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { processesOf } from '../../../bench/hosting/data/dataSystem.mjs';
 import { sized } from '../../fixtures/size.ts';
@@ -67,7 +68,23 @@ test('without a jail an unreadable folder stays on the copies, and they count as
   expect(['closed/contract', 'later'].map(isEverywhere)).toEqual([true, true]);
 });
 
-test('late copies hold back writing requests, and then do not take over', async () => {
+test('a folder waits for its crashed peer, and then serves with all its writes (KEEP-3)', async () => {
+  const apps = await FolderSystem.of(3);
+  await apps.deployFiles(shellApp);
+  const holder = await apps.holder();
+  await apps.inside('echo last > data/note');
+  await apps.crash(holder, true);
+
+  const isElsewhere = async () => (await apps.app())?.instances.some(({ peer }) => peer !== holder.name);
+  await expect.poll(() => isElsewhere().catch(String), patience).toBe(true);
+  await pause(15_000);
+  expect(await apps.data()).toMatchObject({ state: 'unavailable', primary: holder.name });
+
+  await apps.system.start(holder);
+  await expect.poll(() => apps.inside('cat data/note').catch(String), patience).toBe('last');
+});
+
+test('late copies hold back writing requests, and what an operator gives up is kept', async () => {
   const apps = await FolderSystem.of(3);
   await apps.deployFiles(shellApp);
   const holder = await apps.holder();
@@ -104,6 +121,7 @@ test('large databases that never rest reach the copies whole, and a holder witho
   };
   await expect.poll(isProtected, patience).toBe(true);
   await apps.crash(holder, true);
+  await apps.giveUpHolder();
   await apps.untilServing();
 
   expect(readFileSync(join(filesOn(holder), 'errors'), 'utf8')).toBe('');
@@ -111,7 +129,7 @@ test('large databases that never rest reach the copies whole, and a holder witho
     const checks = 'pragma integrity_check; select sum(n) from t; select n > 100 from commits';
     expect(await apps.inside(`sqlite3 data/${mode}.db '${checks}'`)).toBe('ok\n0\n1');
   }
-  expect(await apps.selfman(['why', 'shop'])).toMatch(/does not answer any more\. .* may be lost/);
+  expect(await apps.selfman(['why', 'shop'])).toMatch(/replaced the failed primary\. .* may be lost/);
 
   const replaced = join(holder.data, 'stores/replaced');
   mkdirSync(replaced);

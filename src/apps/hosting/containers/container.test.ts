@@ -61,6 +61,21 @@ test('an instance returns to its pinned folder', () => {
   expect(placementOf(cluster, 'db').peer).toBe('b');
 });
 
+test('KEEP-3: an instance returns to the peer of a folder that does not follow it', () => {
+  const waiting = ({ instances }) => ({ instances: instances.map((one) => ({ ...one, state: 'starting' })) });
+  const cluster = clusterWith([containerService('db', ['x'])], (peer, report) =>
+    peer === 'b' ? { folders: { 'shop.db': 'primary' } } : waiting(report),
+  );
+  cluster.kill('b');
+  cluster.run(60);
+  cluster.begin('b');
+  cluster.run(5);
+  expect(placementOf(cluster, 'db').peer).not.toBe('b');
+
+  cluster.run(25);
+  expect(placementOf(cluster, 'db').peer).toBe('b');
+});
+
 test('an unchanged container outlasts a release, but not a new secret', () => {
   const services = [containerService('web'), { ...containerService('db', ['x']), references: ['KEY'] }];
   const cluster = clusterWith(services);

@@ -161,7 +161,7 @@ export interface Folder extends DataSet {
   readonly isNew: boolean;
   /** The claim of the instance that may write (KEEP-1); empty: none. */
   readonly openFor: string;
-  /** The other copies that keep up. Only these may take over after a crash (KEEP-3). */
+  /** The other copies that keep up. An operator loses least with these after a crash (KEEP-3). */
   readonly current: readonly string[];
   /** The last term whose primary may have lacked writes of the one before (KEEP-8). */
   readonly failoverTerm?: number;

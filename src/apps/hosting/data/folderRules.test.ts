@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { Durations } from '../durations.ts';
-import { decideFolder } from './folderRules.ts';
+import { decideFolder, newestCopyOf } from './folderRules.ts';
 
 const name = 'shop.web';
 const folder = {
@@ -40,9 +40,11 @@ function hostOf(peer, { claim, version = 0, isLeaving = false, ...state }) {
   };
 }
 
+const hostsOf = (peers) => new Map(Object.entries(peers).map(([peer, state]) => [peer, hostOf(peer, state)]));
+
 /** The decision of a peer after the situation has lasted for some time. */
 function decide(self, record, peers, forMs = 0) {
-  const hosts = new Map(Object.entries(peers).map(([peer, state]) => [peer, hostOf(peer, state)]));
+  const hosts = hostsOf(peers);
   const durations = new Durations();
   const situation = {
     self: hosts.get(self),
@@ -71,19 +73,27 @@ test('a folder moves to its claimant only when that copy has everything (KEEP-2)
   expect(decide('a', {}, { a: {}, d: { claim: 'two' } }).copies).toContain('d');
 });
 
-test('after a crash the newest current copy continues (KEEP-3)', () => {
+test('no copy takes over after a crash (KEEP-3)', () => {
   const peers = { b: { version: 5, claim: 'two' }, c: { version: 6 } };
-  expect(decide('c', {}, peers, 5_000)).toBeUndefined();
-  expect(decide('b', {}, peers, 15_000)).toBeUndefined();
-  expect(decide('c', {}, peers, 15_000)).toMatchObject({ primary: 'c', term: 2 });
-  expect(decide('b', { current: ['b'] }, peers, 15_000)).toMatchObject({ primary: 'b' });
-  for (const self of ['b', 'c']) expect(decide(self, { current: [] }, peers, 600_000)).toBeUndefined();
+
+  for (const self of ['b', 'c']) expect(decide(self, {}, peers, 3_600_000)).toBeUndefined();
+  expect(decide('b', { isNew: true }, peers)).toMatchObject({ primary: 'b' });
 });
 
-test('a primary that has lost its files is replaced, and does not start empty', () => {
+test('the newest current copy is the best one for an operator', () => {
+  const hosts = hostsOf({ b: { version: 5 }, c: { version: 6 } });
+
+  expect([['b', 'c'], ['b'], []].map((current) => newestCopyOf({ ...folder, current }, hosts))).toEqual([
+    'c',
+    'b',
+    undefined,
+  ]);
+});
+
+test('a primary that has lost its files waits for an operator, and does not start empty', () => {
   const peers = { a: { hasData: false, claim: 'one' }, b: {} };
-  expect(decide('a', {}, peers)).toBeUndefined();
-  expect(decide('b', {}, peers)).toMatchObject({ primary: 'b', isNew: false });
+
+  for (const self of ['a', 'b']) expect(decide(self, {}, peers, 3_600_000)).toBeUndefined();
 });
 
 test('a disconnected copy is outdated only if an instance writes meanwhile', () => {
@@ -93,7 +103,7 @@ test('a disconnected copy is outdated only if an instance writes meanwhile', () 
   expect(decide('a', { openFor: 'one' }, open, 9_000).current).toEqual(['b']);
 });
 
-test('a copy that lacks files does not take over from a peer that was stopped', () => {
+test('a copy that lacks files is not current when its primary stops', () => {
   const peers = { a: { linked: ['b', 'c'], isLeaving: true }, b: {}, c: {} };
   expect(decide('a', {}, peers, 1_000)).toBeUndefined();
   expect(decide('a', {}, peers, 9_000).current).toEqual([]);
@@ -125,11 +135,11 @@ test('no copy takes over volumes with a database, and they move only when their 
 test.each([
   ['has the later coverage', { version: 9e9 + 50, coverage: { commitsMs: 1_000 } }],
   ['has heard from the primary since', { version: 9e9 + 50, coverage: { commitsMs: 9e9 } }],
-])('after a clock has gone back, the copy takes over that %s (CLOCK-1)', (_, stale) => {
+])('after a clock has gone back, the best copy is the one that %s (CLOCK-1)', (_, stale) => {
   const peers = {
     b: { claim: 'one', figures: stale },
     c: { figures: { version: 9e9 + 5, coverage: { commitsMs: 9_000 } } },
   };
 
-  expect(['b', 'c'].map((self) => decide(self, {}, peers, 600_000)?.primary)).toEqual([undefined, 'c']);
+  expect(newestCopyOf(folder, hostsOf(peers))).toBe('c');
 });

@@ -3,8 +3,8 @@ import { obstacleTo } from '../containers/requirements.ts';
 import { firstCopies, hasRoomFor, placeCopies } from './copyPlacement.ts';
 import type { DataSet, Folder, FolderState, MachineData } from './dataRecords.ts';
 import { advanceRestore, isRestoring } from './folderRestore.ts';
-import { holderAbsentMs, outdatedCopyMs, replaceCopyMs } from './limits.ts';
-import { ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
+import { outdatedCopyMs } from './limits.ts';
+import { isStaying, type Situation, type Step } from './situation.ts';
 
 /** Returns the record of a new folder, on the peer whose instance waits for it. */
 export function newFolder(name: string, situation: Situation): Folder | undefined {
@@ -47,7 +47,7 @@ export function decideFolder(folder: Folder, situation: Situation): Step<Folder>
   if (restore?.phase === 'failed' && restore.movedFrom !== undefined)
     return { record: { ...withHolder(folder, restore.movedFrom), restore: { ...restore, movedFrom: undefined } } };
 
-  if (folder.primary !== self.peer) return takeOver(folder, situation);
+  if (folder.primary !== self.peer) return takeNewFolder(folder, situation);
 
   const own = self.folders[folder.id];
   if (own?.term !== folder.term) return undefined;
@@ -125,34 +125,22 @@ function updateCurrent(
   return isSame ? undefined : { record: { ...folder, current } };
 }
 
-/** KEEP-3: after a crash the newest of the current copies continues. */
-function takeOver(folder: Folder, situation: Situation): Step<Folder> | undefined {
-  const { id, primary, term } = folder;
-  const { self, hosts, hasLasted } = situation;
-  const state = hosts.get(primary)?.folders[id];
-  const isWiped = !folder.isNew && state?.term === term && !state.hasData;
-  const isClaimed = claimantOf(folder, situation) !== undefined;
-  const isLost = hasLasted('absent', !hosts.has(primary), isClaimed ? holderAbsentMs : replaceCopyMs);
-  const reason = isWiped ? `${primary} has lost its copy` : `${primary} does not answer any more`;
-  const isMine = self.claims[folder.name] !== undefined;
+/** KEEP-3: a copy may lack acknowledged writes, so only a folder without data leaves its primary unasked. */
+function takeNewFolder(folder: Folder, { self, hosts }: Situation): Step<Folder> | undefined {
+  const { name, primary, isNew } = folder;
+  if (!isNew || (isRestoring(folder) && hosts.has(primary))) return undefined;
 
-  if (folder.isNew && isRestoring(folder) && hosts.has(primary)) return undefined;
+  const isOnlyClaimant = self.claims[name] !== undefined && hosts.get(primary)?.claims[name] === undefined;
+  return isOnlyClaimant ? { record: withHolder(folder, self.peer) } : undefined;
+}
 
-  // There is no data yet that could be lost.
-  if (folder.isNew)
-    return isMine && hosts.get(primary)?.claims[folder.name] === undefined
-      ? { record: withHolder(folder, self.peer) }
-      : undefined;
+/** Returns the peer whose copy loses least if it replaces the primary; undefined if none of the current ones answers. */
+export function newestCopyOf({ id, current }: Folder, hosts: ReadonlyMap<string, MachineData>): string | undefined {
+  const stateOn = (peer: string): FolderState | undefined => hosts.get(peer)?.folders[id];
 
-  if (!isLost && !isWiped) return undefined;
-
-  const figuresOf = (peer: string): FolderState['figures'] => hosts.get(peer)!.folders[id]!.figures;
-  const able = folder.current.filter((peer) => isStaying(peer, situation) && hosts.get(peer)!.folders[id]?.hasData);
-  const [newest, ...current] = able.sort((a, b) => newestFirst(figuresOf(a), figuresOf(b)));
-  if (newest !== self.peer) return undefined;
-
-  const note = { change: 'hold', peer: self.peer, reason: `${reason}. ${possibleLossOf(self.folders[id]!)}` } as const;
-  return ifAllowed({ record: { ...withFailover(folder, self.peer), current }, note }, situation);
+  return current
+    .filter((peer) => stateOn(peer)?.hasData)
+    .sort((a, b) => newestFirst(stateOn(a)!.figures, stateOn(b)!.figures))[0];
 }
 
 /**

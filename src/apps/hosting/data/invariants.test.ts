@@ -45,7 +45,7 @@ const folder = { id: 'x', name: 'web', primary: 'a', openFor: '', isNew: false, 
 test.each([
   ['KEEP-1', 'c', { openFor: 'two' }],
   ['KEEP-2', 'a', { primary: 'c' }],
-  ['KEEP-3', 'c', { primary: 'c' }],
+  ['KEEP-3', 'c', { primary: 'b' }],
 ])('a decision about a folder that violates %s is not written', (invariant, peer, change) => {
   expect(() => assertFolderStep(folder, { ...folder, ...change }, situationOf(peer))).toThrow(invariant);
 });

@@ -56,10 +56,8 @@ export function assertFolderStep(before: Folder, after: Folder, { self }: Situat
   // Nothing has opened the folder since its restore has moved it.
   if (after.primary === before.restore?.movedFrom) return;
 
-  if (before.primary === self.peer) {
-    const isSettled = self.folders[before.id]?.settled.includes(after.primary) === true;
-    assert(isSettled && before.openFor === '', 'KEEP-2: a planned move goes only to a copy that has everything');
-  } else {
-    assert(before.current.includes(after.primary), 'KEEP-3: only a copy that was up to date takes over');
-  }
+  assert(before.primary === self.peer, 'KEEP-3: no copy takes over by itself');
+
+  const isSettled = self.folders[before.id]?.settled.includes(after.primary) === true;
+  assert(isSettled && before.openFor === '', 'KEEP-2: a planned move goes only to a copy that has everything');
 }

@@ -62,8 +62,10 @@ export const restorerAbsentMs = 5_000;
 /** The number of databases that a record remembers as the sources of its restores. */
 export const ancestorsMax = 8;
 
-/** The folder of an absent peer continues from a copy after this time, if an instance waits for it. */
+/** The conversion of a folder fails after its peer was absent for this long. */
 export const holderAbsentMs = 10_000;
+/** An instance waits this long for a copied folder to come from a running peer. Then it goes to that peer. */
+export const folderPatienceMs = 20_000;
 /** A copy of a folder in use is outdated after it was disconnected for this long. */
 export const outdatedCopyMs = 5_000;
 /** From this version on, a database of PostgreSQL can sort with ICU, and records its version. */

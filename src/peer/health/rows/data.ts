@@ -75,7 +75,7 @@ export const dataRows: readonly Row[] = [
     *find(apps) {
       for (const data of dataOf(apps))
         if (data.isConvertible && !data.isConverting)
-          yield about(data, 'is no replicated volume yet, so a failover can lose synced writes');
+          yield about(data, 'is no replicated volume yet, so it does not fail over');
     },
   }),
   row({

@@ -93,6 +93,13 @@ export class DataAdmin {
     return sets.filter((set) => isOnlyCopy(set, peer, (other) => hosts!.has(other))).map(({ name }) => name);
   }
 
+  /** KEEP-3: whether a peer is still the primary of a copied folder, which would wait for it. */
+  async holdsFolder(peer: string): Promise<boolean> {
+    const { sets = [] } = (await this.#read()) ?? {};
+
+    return sets.some((set) => set.kind === 'folder' && set.primary === peer && !set.isNew);
+  }
+
   /** Fails if the peers cannot run the data of a plan. Returns a warning if some cannot; empty if all can. */
   async check(app: string, { services }: AppPlan, mayUpgrade?: boolean): Promise<Result<string, string>> {
     const { root } = this.#host;

@@ -46,3 +46,18 @@ test('PG-21: writes that wait are an outage, with the command and the setting th
     { state: 'unavailable', problem: expect.stringMatching(/promote shop.db a --alone, or set guardrails.standby/) },
   ]);
 });
+
+test.each([
+  [{}, /^it waits for a, .* --lose-commits. The newest copy is on c$/],
+  [{ a: { term: 1, hasData: false, settled: [], figures: { lag: {} } } }, /^a has lost its files.* is on c$/],
+])('KEEP-3: a copied folder without its files names the command and the newest copy (%#)', (ofPrimary, problem) => {
+  const roles = { term: 1, primary: 'a', copies: ['a', 'b', 'c'], current: ['b', 'c'] };
+  const folder = { kind: 'folder', id: '1', name: 'shop.web', ...roles };
+  const copyAt = (version) => ({ hasData: true, figures: { version } });
+  const states = Object.entries({ ...ofPrimary, b: copyAt(1), c: copyAt(2) });
+  const hosts = new Map(states.map(([peer, state]) => [peer, { peer, databases: {}, folders: { 1: state } }]));
+
+  expect(dataReports({ sets: [folder], hosts, specs: [folder] })).toMatchObject([
+    { state: 'unavailable', problem: expect.stringMatching(problem) },
+  ]);
+});

@@ -13,6 +13,8 @@ import {
   type FolderRestore,
   hasOpened,
   hasRoomForCopy,
+  isRestoring,
+  newestCopyOf,
   noPeer,
   partsOfDataName,
   type Replicated,
@@ -301,7 +303,7 @@ function waitingText(name: string, primary: string, what: string): string {
 }
 
 function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
-  const { id, name, primary, copies: all, current, ancestors = [], restore } = folder;
+  const { id, primary, copies: all, current, ancestors = [], restore } = folder;
   const stateOf = (peer: string) => hosts.get(peer)?.folders[id];
   const own = stateOf(primary);
   const copies = all
@@ -316,9 +318,10 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
   const isExposed = !current.some((peer) => hosts.has(peer) && !own?.late?.includes(peer));
   const lags = copies.flatMap(({ fileLag }) => fileLag ?? []);
   const discardedOn = all.find((peer) => stateOf(peer)?.hasDiscardedFiles);
+  const outage = folderOutageOf(folder, hosts);
   const failing = all.find((peer) => stateOf(peer)?.problem);
   const problems = [
-    !hosts.has(primary) && (isExposed ? waitingText(name, primary, 'writes') : `${primary} does not answer`),
+    outage,
     failing && `on ${failing}: ${stateOf(failing)!.problem}`,
     isExposed &&
       own?.late?.length &&
@@ -326,7 +329,7 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
     isExposed && `only ${primary} has the last writes`,
   ];
   return {
-    state: !hosts.has(primary) ? 'unavailable' : isExposed ? 'exposed' : 'ok',
+    state: outage !== '' ? 'unavailable' : isExposed ? 'exposed' : 'ok',
     problem: problems.find(Boolean) || '',
     standby: '',
     bytes: own?.figures.bytes ?? 0,
@@ -343,6 +346,19 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
       previousRestore: restore.previous,
     }),
   };
+}
+
+/** KEEP-3: returns why a copied folder waits for its primary or an operator; empty if it does not. */
+function folderOutageOf(folder: Folder, hosts: DataSnapshot['hosts']): string {
+  const { id, name, term, primary, isNew } = folder;
+  const newest = newestCopyOf(folder, hosts);
+  const advice = newest === undefined ? '' : `. The newest copy is on ${newest}`;
+  if (!hosts.has(primary)) return waitingText(name, primary, 'writes') + advice;
+
+  const own = hosts.get(primary)!.folders[id];
+  const isWiped = !isNew && !isRestoring(folder) && own?.term === term && !own.hasData;
+  const way = `selfman apps promote ${name} PEER --lose-commits`;
+  return isWiped ? `${primary} has lost its files. To go on with a copy: ${way}${advice}` : '';
 }
 
 function pinnedDetails({ name, primary }: Folder, engine: string, isPresent: boolean): Partial<Details> {
