@@ -1,4 +1,4 @@
-import { copyFileSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { copyFileSync, statSync, truncateSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { expect, onTestFinished, test } from 'vitest';
@@ -8,7 +8,7 @@ import { addOrders, countOrders, DatabaseSystem } from './databaseSystem.ts';
 const churn = `drop table if exists passing; create table passing as select generate_series(1, 5000);
   truncate queue; insert into queue select generate_series(1, 5000)`;
 
-test('PG-18: a standby whose file has shrunk or vanished is copied again, and such a primary is named', {
+test('PG-18: a standby whose file has shrunk or vanished is copied again, and such a primary gives way', {
   timeout: 600_000,
 }, async () => {
   const apps = new DatabaseSystem();
@@ -65,7 +65,6 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and su
 
   expect((await log()).match(/its file \S+ has lost pages/g)).toEqual(Array(2).fill(`its file ${path} has lost pages`));
 
-  const status = () => expect.poll(() => apps.selfman(['status']).catch(String), { timeout: 3 * pageCheckMs });
   expect(await apps.selfman(['status']).catch(String)).not.toContain('has lost pages');
 
   await apps.untilWhole();
@@ -73,10 +72,15 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and su
   await pause(pageCheckMs + 2 * pageRecheckMs);
   expect((await apps.data()).lostPages).toBeUndefined();
 
-  rmSync(fileOn(third));
-  await status().toContain(`has lost pages of its file ${path} on ${third}`);
+  expect((await apps.data()).primary).toBe(third);
 
-  await apps.selfman(['apps', 'promote', 'shop.db', standby]);
+  const copiesBefore = directories(third).length;
+  truncateSync(fileOn(third), 8_192);
+  await expect.poll(async () => (await apps.data())?.primary ?? third, { timeout: 3 * pageCheckMs }).not.toBe(third);
   expect(await apps.sql(`${countOrders} where note <> ''`)).toBe('2000');
-  await status().not.toContain('has lost pages');
+  await expect.poll(() => apps.selfman(['why', 'shop'])).toContain(`${third} has lost pages of its file ${path}`);
+
+  await expect.poll(() => directories(third), { timeout: pageCheckMs }).toHaveLength(copiesBefore + 1);
+  await apps.untilWhole();
+  expect(await apps.selfman(['status']).catch(String)).not.toContain('has lost pages');
 });

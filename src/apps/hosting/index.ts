@@ -130,6 +130,8 @@ export {
   type Volume,
   type VolumeState,
   type VolumeUsage,
+  holdsSessions,
+  isYielding,
   withoutStandby,
   withPrimary,
 } from './data/dataRecords.ts';
@@ -142,6 +144,7 @@ export {
   dataReportMs,
   deletedKeptMs,
   drainSessionsMs,
+  yieldSessionsMs,
   icuMajorMin,
   postgresMajorMin,
   restoreReserveBytes,

@@ -11,6 +11,8 @@ export class PostgresRun extends DataRun {
   /** The acknowledged commit with the highest position. Its log has all earlier ones. */
   #last = { position: 0, entry: undefined as number | undefined };
   #entries = 0;
+  /** By machine: the term in which its standby says that the primary has lost pages. */
+  readonly #alarms = new Map<DataMachine, number | undefined>();
 
   startServer(machine: DataMachine): DataServer {
     const host = this.#hosts.get(machine.name) ?? this.#newHost(machine);
@@ -23,7 +25,9 @@ export class PostgresRun extends DataRun {
       step: () => model.step(),
       report: () => {
         const { state } = model;
-        return { databases: id && state ? { [id]: state } : {} };
+        const alarm = state?.term === this.#alarms.get(machine) && { lostByPrimary: 'base/5/16384' };
+
+        return { databases: id && state ? { [id]: { ...state, ...alarm } } : {} };
       },
       follow: ({ databases: [order] }) => {
         id = order?.record.id;
@@ -33,7 +37,10 @@ export class PostgresRun extends DataRun {
   }
 
   protected faultsOf(machine: DataMachine): Readonly<Record<string, Fault>> {
-    return { 'crash of PostgreSQL': () => this.#modelOn(machine)?.stop() };
+    return {
+      'crash of PostgreSQL': () => this.#modelOn(machine)?.stop(),
+      'pages that the primary has lost': () => this.#alarms.set(this.universe.random.pick(this.machines), this.record?.term),
+    };
   }
 
   #newHost(machine: DataMachine): PostgresHost {

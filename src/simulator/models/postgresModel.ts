@@ -3,6 +3,7 @@ import {
   type DatabaseOrder,
   type DatabaseState,
   isClosing,
+  isYielding,
   namesOf,
   RestoreFence,
 } from '../../apps/hosting/index.ts';
@@ -68,9 +69,9 @@ export class PostgresModel {
     return this.#isOpen;
   }
 
-  /** A database that a restored copy is about to replace refuses them (PG-19). */
+  /** A database that a restored copy is about to replace refuses them (PG-19), and so does a damaged one (PG-22). */
   get acceptsClients(): boolean {
-    return this.#isOpen && !isClosing(this.#order!.record);
+    return this.#isOpen && !isClosing(this.#order!.record) && !isYielding(this.#order!.record);
   }
 
   /** Only the system's own sessions commit. */

@@ -1,5 +1,7 @@
 import {
   blockAllCommits,
+  type Database,
+  isYielding,
   namesOf,
   noPeer,
   type Replicated,
@@ -7,7 +9,7 @@ import {
   type Volume,
   withPrimary,
 } from './dataRecords.ts';
-import { unmountableMsMax } from './limits.ts';
+import { unmountableMsMax, yieldRetryMs } from './limits.ts';
 import { ifAllowed, isStaying, type Situation, type Step } from './situation.ts';
 
 /** VOL-16: a primary whose copy is unusable hands the volume to one that has all flushed writes, and no known defect. */
@@ -37,6 +39,38 @@ function reasonToYield(
 
   const isStuck = own.isUnchecked === true && own.mountProblem !== undefined;
   return hasLasted('uncheckable', isStuck, unmountableMsMax) ? `${primary} cannot mount it` : undefined;
+}
+
+/**
+ * PG-22: a primary that has lost pages stops its writes, which would overwrite them on the standbys too. It then moves
+ * as planned, so it loses no commit, and a false alarm costs only that move. `followers`: the standbys that it could name.
+ */
+export function yieldToSoundStandby(
+  database: Database,
+  followers: readonly string[],
+  situation: Situation,
+): Step<Database> | undefined {
+  const { id, term, primary, sync, preferred, damage } = database;
+  const sound = followers.flatMap((peer) => {
+    const state = situation.hosts.get(peer)!.databases[id]!;
+
+    return state.term === term && state.lostByPrimary && !state.isSuspect ? { peer, path: state.lostByPrimary } : [];
+  });
+
+  if (isYielding(database))
+    return sound.some(({ peer }) => peer === preferred) ? undefined : { record: { ...database, preferred: noPeer } };
+
+  const heir = sound.find(({ peer }) => peer === sync) ?? sound[0];
+  const isDue = situation.hasLasted('damaged', heir !== undefined, damage?.term === term ? yieldRetryMs : 0);
+  if (heir === undefined || !isDue) return undefined;
+
+  const advice = { change: 'lead', peer: heir.peer, reason: lostPagesText(primary, heir.path) } as const;
+  const record = { ...database, preferred: heir.peer, damage: { term, ...heir } };
+  return situation.mayHeal(database, advice) ? { record } : undefined;
+}
+
+export function lostPagesText(peer: string, path: string): string {
+  return `${peer} has lost pages of its file ${path}`;
 }
 
 /** VOL-16: the first record under which a flush can return ends the right of the former primary. */

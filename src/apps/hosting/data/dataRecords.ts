@@ -82,6 +82,8 @@ export interface Database extends SynchronousSet {
   /** The extensions of its application file that were created. Each copy needs their libraries. */
   readonly extensions?: readonly string[];
   readonly restore?: Restore;
+  /** The last term whose primary had lost pages, with their file, and the standby that had them (PG-22). */
+  readonly damage?: { readonly term: number; readonly path: string; readonly peer: string } | undefined;
   /** The ids of the other databases from whose backups it was restored, the last one first. */
   readonly ancestors?: readonly string[];
   /** Its servers are stopped or starting on purpose, so their silence is no failure. `bytes`: its last size. */
@@ -225,6 +227,8 @@ export interface DatabaseState extends CopyState {
   readonly risk?: string | undefined;
   /** On a standby: a file with pages that the primary has lost. */
   readonly lostByPrimary?: string;
+  /** On a standby: it may have lost pages itself. */
+  readonly isSuspect?: true;
   /** `major` and `owner`: the version and the database of the backup. */
   readonly restored?: RestoreOutcome & { readonly lineage: string; readonly major?: number; readonly owner?: string };
   /** On the archiver: the commits before the running restore are on their way to the backups. */
@@ -439,6 +443,16 @@ export function backupStateOn({ databases, folders, volumes }: MachineData, id: 
 /** PG-19: whether a restored copy is about to replace the database. */
 export function isClosing({ restore }: Database): boolean {
   return restore?.isClosing === true && restore.outcome === undefined;
+}
+
+/** PG-22: whether a damaged primary is handing over to the standby that has its lost pages. */
+export function isYielding(set: Replicated): boolean {
+  return set.kind === 'database' && set.damage?.term === set.term && set.damage.peer === set.preferred;
+}
+
+/** Whether the sessions of clients wait for the next primary. */
+export function holdsSessions(database: Database): boolean {
+  return database.isMoving || isYielding(database);
 }
 
 export function hasNamedStandby({ sync }: Database): boolean {

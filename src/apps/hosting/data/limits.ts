@@ -30,6 +30,9 @@ export const primaryDownMs = 5_000;
 /** A planned move waits this long for open transactions, and is given up after the second time. */
 export const drainSessionsMs = 10_000;
 export const moveMsMax = 30_000;
+/** A damaged primary waits this long for them. If its move fails, it serves for the second time before the next attempt. */
+export const yieldSessionsMs = 500;
+export const yieldRetryMs = 120_000;
 /** Another standby is named after the named one was silent for this long. */
 export const standbySilentMs = 1_000;
 /** A standby replaces the named one after it was better for this long. Its round trip must be below this share. */

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { Durations } from '../durations.ts';
 import { withPrimary } from './dataRecords.ts';
-import { aloneAfterMs, betterStandbyMs, firstStandbyMsMax } from './limits.ts';
+import { aloneAfterMs, betterStandbyMs, firstStandbyMsMax, yieldRetryMs } from './limits.ts';
 import { decideAsPrimary } from './primaryRules.ts';
 import { bestStandby } from './standbyChoice.ts';
 
@@ -171,4 +171,25 @@ test('PG-21: a drained standby stays named, or is named, while no other one foll
     sync: 'b',
     isStalled: undefined,
   });
+});
+
+const withPages = copy({ lostByPrimary: 'base/5/16384' });
+const yielding = { preferred: 'c', damage: { term: 2, peer: 'c', path: 'base/5/16384' } };
+
+test('PG-22: a primary that has lost pages names the standby that has them, and then moves there', () => {
+  const next = (sync, record, own) => decided(sync, { a: leading({ standbys: ['b', 'c'], ...own }), c: withPages }, 0, [], { record });
+
+  expect(next('b')).toMatchObject(yielding);
+  expect(next('b', yielding)).toMatchObject({ next: 'c' });
+  expect(next('c', yielding)).toMatchObject({ isMoving: true });
+  expect(next('c', { ...yielding, isMoving: true }, { role: 'stopped' })).toMatchObject({ primary: 'c', term: 3 });
+});
+
+test('PG-22: writes go on if no sound standby can take over', () => {
+  const givenUp = { record: { ...yielding, preferred: '' } };
+
+  expect(decided('b', { c: copy({ lostByPrimary: 'base/5/16384', isSuspect: true }) })).toBeUndefined();
+  expect(decided('b', { c: absent }, 0, [], { record: yielding })).toMatchObject({ preferred: '' });
+  expect(decided('b', { c: withPages }, 1_000, [], givenUp)).toBeUndefined();
+  expect(decided('b', { c: withPages }, yieldRetryMs, [], givenUp)).toMatchObject(yielding);
 });

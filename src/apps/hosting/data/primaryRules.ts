@@ -1,11 +1,12 @@
 import { canHoldVolumes, canRun, placeCopies } from './copyPlacement.ts';
-import { hasDefect } from './damageRules.ts';
+import { hasDefect, lostPagesText, yieldToSoundStandby } from './damageRules.ts';
 import {
   awaitsStandby,
   type CopyState,
   copyOn,
   type Database,
   hasOpened,
+  isYielding,
   noPeer,
   type Replicated,
   type Volume,
@@ -53,6 +54,7 @@ export function decideAsPrimary(set: Replicated, version: number, situation: Sit
   // Commits wait for the naming of a standby, and a move needs a named one. So that comes first.
   const naming = set.next === noPeer ? replaceStandby(primary) : confirmStandby(primary, version);
   return (
+    (set.kind === 'database' ? yieldToSoundStandby(set, followers, situation) : undefined) ??
     naming ??
     beginMove(primary) ??
     noteExtensions(primary) ??
@@ -174,6 +176,7 @@ function mustStay({ name, former }: Volume, { self }: Situation): boolean {
 
 function reasonToMove(set: Replicated, { self, hosts, mayHeal, hasLasted }: Situation): string | undefined {
   const { sync, preferred } = set;
+  if (set.kind === 'database' && isYielding(set) && preferred === sync) return lostPagesText(self.peer, set.damage!.path);
   if (self.isLeaving) return `${self.peer} stops or is drained`;
 
   const standby = hosts.get(sync);

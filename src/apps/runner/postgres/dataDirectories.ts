@@ -21,7 +21,7 @@ const sightings = new Map<string, { readonly monotonicMs: number; readonly wasOl
 interface CopyRequest {
   readonly lineage: string;
   readonly bytes: number;
-  /** The earlier copy has followed this primary, so it has no commits of its own. */
+  /** The earlier copy has followed this primary, so it has no commits or pages of its own. */
   readonly hasFollowed: boolean;
 }
 

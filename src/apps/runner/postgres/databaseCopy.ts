@@ -12,10 +12,13 @@ import {
   type DataOrder,
   drainSessionsMs,
   hasNamedStandby,
+  holdsSessions,
   isClosing,
   isResting,
+  isYielding,
   namesOf,
   RestoreFence,
+  yieldSessionsMs,
 } from '../../hosting/index.ts';
 import {
   Alarm,
@@ -127,6 +130,7 @@ export class DatabaseCopy {
   get state(): DatabaseState {
     const { record } = this.#order;
     const lostByPrimary = this.#lostPages.lossOfPrimary(record.term);
+    const isSuspect = this.#lostPages.hasSuspects || this.#damage.reason !== undefined;
 
     return {
       ...reportOf(this.#phase, record),
@@ -138,6 +142,7 @@ export class DatabaseCopy {
         this.#phase.kind === 'primary' &&
         this.#clientCount === 0 && { hasNoClients: true }),
       ...(lostByPrimary && { lostByPrimary }),
+      ...(isSuspect && { isSuspect }),
       ...(this.#closedMs !== undefined && { closedMs: this.#closedMs }),
       ...(record.hold && { hold: this.#hold.stateFor(this.#ledRecord) }),
       ...(this.#restorer.outcome && { restored: this.#restorer.outcome }),
@@ -156,6 +161,7 @@ export class DatabaseCopy {
 
     this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined);
     this.#followClosing(record);
+    if (isYielding(record) && !isYielding(before.record) && record.primary === this.#self) this.#beginYielding(record);
     this.#fence.follow(order);
     if (this.#fence.isClosed) this.#closeClients();
     this.#hold.follow(this.#ledRecord, this.#clients);
@@ -168,6 +174,18 @@ export class DatabaseCopy {
     const phase = this.#phase;
 
     return phase.kind === 'primary' && phase.term === record.term && phase.control.state.isOpen ? record : undefined;
+  }
+
+  /** PG-22: its transactions get a moment to end. It is copied anew when it next is a standby. */
+  #beginYielding({ damage }: Database): void {
+    const { path, peer } = damage!;
+    this.#log(`Handing over to ${peer}, because the file ${path} has lost pages here. Check the disk of ${this.#self}.`);
+    this.#damage.set(`its file ${path} has lost pages`);
+
+    const closeClients = (): void => {
+      if (isYielding(this.#order.record)) this.#closeClients();
+    };
+    setTimeout(closeClients, yieldSessionsMs).unref();
   }
 
   #followClosing(record: Database): void {
@@ -200,7 +218,7 @@ export class DatabaseCopy {
     if (phase.kind !== 'primary' || phase.term !== term || record.term !== term) return undefined;
 
     // PG-6: standbys connect before clients, because their confirmation opens the database.
-    const acceptsClients = phase.control.state.isOpen && !record.isMoving && !this.#isCutOff(phase.control);
+    const acceptsClients = phase.control.state.isOpen && !holdsSessions(record) && !this.#isCutOff(phase.control);
     const isClosed = this.#isFallingAsleep || isClosing(record) || this.#fence.isClosed;
     if (purpose === 'client' && (!acceptsClients || isClosed)) return undefined;
 
@@ -391,7 +409,9 @@ export class DatabaseCopy {
       await this.#parts.gate.whenReachable(signal);
       this.#log(`Copying the database from ${primary}, because ${reason}.`);
 
-      await copyDirectory(home, { lineage, bytes, hasFollowed: this.#followedTerm === record.term }, signal);
+      // PG-22: a copy with pages that the primary has lost stays for its day.
+      const hasFollowed = this.#followedTerm === record.term && !this.#lostPages.lossOfPrimary(record.term);
+      await copyDirectory(home, { lineage, bytes, hasFollowed }, signal);
       this.#damage.clear();
     } else if (origin === 'new') {
       this.#log('Creating the database, because it is new.');
@@ -446,6 +466,7 @@ export class DatabaseCopy {
     const isFollowing = !signal.aborted && this.#phase.run === run && this.#order.record.primary !== this.#self;
 
     if (path !== undefined && isFollowing) this.#damage.set(`its file ${path} has lost pages`);
+    if (this.#lostPages.lossOfPrimary(this.#order.record.term)) this.#parts.context.changed();
   }
 
   /** The phase changes before the request. If its reply is lost, the server must still count as one that has led. */

@@ -81,6 +81,8 @@ export const systemSettingsBytesMax = 256 * 1024;
 /** How often a standby compares the sizes of its files with those of the primary, and how soon it confirms a finding. */
 export const pageCheckMs = 60_000;
 export const pageRecheckMs = 10_000;
+/** The same for a finding about the primary, whose writes may overwrite the good pages meanwhile. */
+export const primaryRecheckMs = 2_000;
 /** The pages that it reads meanwhile, of each file and of all. */
 export const sampledPagesPerFile = 16;
 export const sampledPagesMax = 2_000;

@@ -1,6 +1,6 @@
 import type { Client } from 'pg';
 import { withPrimarySession } from './backup/primarySession.ts';
-import { pageCheckMs, pageRecheckMs, sampledPagesMax, sampledPagesPerFile } from './limits.ts';
+import { pageCheckMs, pageRecheckMs, primaryRecheckMs, sampledPagesMax, sampledPagesPerFile } from './limits.ts';
 import { withoutOrphans } from './orphanedFiles.ts';
 import type { DatabaseParts } from './postgresHome.ts';
 import type { PostgresServer } from './postgresServer.ts';
@@ -74,6 +74,11 @@ export class LostPages {
     this.#parts = parts;
   }
 
+  /** Whether the last search has found such a file of the standby, and the next one has yet to confirm it. */
+  get hasSuspects(): boolean {
+    return this.#suspects.length > 0;
+  }
+
   /** Returns the path of such a file on the primary of a term. */
   lossOfPrimary(term: number): string | undefined {
     return this.#ofPrimary?.term === term ? this.#ofPrimary.confirmed : undefined;
@@ -95,8 +100,9 @@ export class LostPages {
     // A standby may replay the removal of a table before the primary removes its file.
     const confirmed = found.find((path) => this.#suspects.includes(path));
     this.#suspects = confirmed === undefined ? found : [];
-    const isInDoubt = this.#suspects.length > 0 || (ofPrimary?.length && this.lossOfPrimary(term) === undefined);
-    this.#dueMs = performance.now() + (isInDoubt ? pageRecheckMs : pageCheckMs);
+    const doubtsPrimary = Boolean(ofPrimary?.length) && this.lossOfPrimary(term) === undefined;
+    const usualMs = doubtsPrimary ? primaryRecheckMs : pageCheckMs;
+    this.#dueMs = performance.now() + (this.hasSuspects ? pageRecheckMs : usualMs);
     if (this.#suspects.length === 0) this.#round++;
 
     return confirmed;

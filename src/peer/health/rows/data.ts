@@ -55,7 +55,7 @@ export const dataRows: readonly Row[] = [
     alert: { name: 'DatabasePrimaryDamaged', afterMs: 10 * secondMs },
     when: 'the primary of a database has [lost pages that a standby has](databases.md#damaged-standbys)',
     nextStep:
-      'Run `selfman apps promote APP.NAME PEER` with the peer of that standby. Then check the disk of the former primary.',
+      'Unless `loops.heal` is `act`, run `selfman apps promote APP.NAME PEER` with the peer of that standby. Check the disk of the damaged primary.',
     source: 'apps',
     *find(apps) {
       for (const data of dataOf(apps))

@@ -3,7 +3,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { splitAddress } from '../../../../foundation/base/index.ts';
 import { joinStreams, type StreamOptions } from '../../../../foundation/network/index.ts';
-import { type Database, noPeer } from '../../../hosting/index.ts';
+import { type Database, holdsSessions, noPeer } from '../../../hosting/index.ts';
 import { type DataLinks, type LinkRequest, linkPollMs, linkRetryMs, listen, tcpOptions } from '../../links/index.ts';
 import { ownerOf } from '../databaseOwner.ts';
 import { gateSessionsMax, gateWaitMs, heldSessionMsMax, loginMsMax } from '../limits.ts';
@@ -149,7 +149,7 @@ export class Gate {
     const session = new Session(client, startup, {
       dial: (waitMs) => this.#dial('client', waitMs, () => client.destroyed),
       get isMoving() {
-        return gate.#route?.record.isMoving ?? false;
+        return gate.#route !== undefined && holdsSessions(gate.#route.record);
       },
       get fullText() {
         const { record, isFull } = gate.#route ?? {};
@@ -214,7 +214,7 @@ export class Gate {
     let endMs = beganMs + waitMs;
     do {
       const route = this.#route;
-      if (route === undefined || (purpose === 'client' && route.record.isMoving)) {
+      if (route === undefined || (purpose === 'client' && holdsSessions(route.record))) {
         if (route !== undefined) endMs = Math.min(beganMs + heldSessionMsMax, performance.now() + waitMs);
         await pause(linkPollMs);
         continue;
