@@ -132,4 +132,6 @@ export const levelFor = {
   safeDefaults: 16,
   /** `transact` writes nothing if one of its changes fails. */
   successChecks: 16,
+  /** A planned move keeps unlogged tables. An older standby would refuse their files, and so the move. */
+  unloggedTables: 16,
 } as const;

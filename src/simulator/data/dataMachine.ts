@@ -1,5 +1,6 @@
 import { type DataOrder, DataPeer, type MachineData, type Replicated, servedKindOf, type VolumeState } from '../../apps/hosting/index.ts';
 import type { Random } from '../../foundation/base/index.ts';
+import { featureLevel } from '../../foundation/membership/index.ts';
 import type { Universe } from '../../foundation/world/simulated/index.ts';
 import type { Answer, Command } from '../../store/command/index.ts';
 import { RecordClient } from '../../store/records/index.ts';
@@ -62,7 +63,7 @@ export class DataMachine {
       wallMs: () => this.nowMs(),
       newId: () => this.random.hex(8),
       machines: () => new Map(this.#network.machines.map(({ name }) => [name, name])),
-      allowsVolumes: () => true,
+      level: () => featureLevel,
       specs: () => specs,
       report: () => this.#report(server),
       readMembers: (done) => done(this.#members),

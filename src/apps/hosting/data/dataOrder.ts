@@ -32,6 +32,8 @@ export interface DatabaseOrder {
   readonly failure?: string | undefined;
   /** The `segment` that its archiver reports for the repository. */
   readonly savedSegment?: string | undefined;
+  /** The system has the feature level at which a planned move keeps unlogged tables (PG-23). */
+  readonly movesUnloggedTables?: boolean;
 }
 
 export interface VolumeOrder extends Omit<FolderOrder, 'record'> {

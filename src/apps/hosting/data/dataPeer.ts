@@ -1,3 +1,4 @@
+import { levelFor } from '../../../foundation/base/index.ts';
 import {
   folderBackupsOf,
   type LoopAction,
@@ -45,8 +46,8 @@ export interface DataPeerHost extends LoopControlHost {
   readMembers(done: (members: readonly DataMember[]) => void): void;
   /** By peer: its machine. That includes absent peers, until they are removed. */
   machines(): ReadonlyMap<string, string>;
-  /** Whether the system has the feature level for them. */
-  allowsVolumes(): boolean;
+  /** The feature level of the system. */
+  level(): number;
   specs(): readonly DataSpec[];
   /** Passes the desired state to the runner. `isNeeded`: the runner must start if it does not run. */
   follow(order: DataOrder, isNeeded: boolean): void;
@@ -239,7 +240,9 @@ export class DataPeer {
       const savedSegment = archiver?.databases[record.id]?.repository?.segment;
       const bytes = record.sleep?.bytes ?? state?.figures.bytes ?? 0;
       const failure = state?.role === 'failed' ? state.problem : undefined;
-      return [{ record, version, spec, primaryTimeline, savedSegment, failure, bytes, isFull: state?.isFull ?? false }];
+      const isFull = state?.isFull ?? false;
+      const movesUnloggedTables = this.#host.level() >= levelFor.unloggedTables;
+      return [{ record, version, spec, primaryTimeline, savedSegment, failure, bytes, isFull, movesUnloggedTables }];
     });
     return {
       self: this.#host.name,
@@ -334,7 +337,7 @@ export class DataPeer {
             : 0;
       if (!situation.hasLasted('missing', true, waitMs)) return [];
 
-      const record = newRecord(spec, this.#host.allowsVolumes(), situation);
+      const record = newRecord(spec, this.#host.level() >= levelFor.volumes, situation);
       return record === undefined ? [] : [{ record, version: 0 }];
     });
 

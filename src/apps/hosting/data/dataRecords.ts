@@ -225,6 +225,9 @@ export interface DatabaseState extends CopyState {
   readonly extensionProblem?: string;
   /** On a primary: something in the database that puts its data at risk, and that only its application can change. */
   readonly risk?: string | undefined;
+  /** On a primary in a planned move: its unlogged tables are on their way. Or why that has failed a moment ago (PG-23). */
+  readonly isSending?: true;
+  readonly moveProblem?: string;
   /** On a standby: a file with pages that the primary has lost. */
   readonly lostByPrimary?: string;
   /** On a standby: it may have lost pages itself. */

@@ -78,7 +78,9 @@ function failureOf(set: Replicated, { hosts, hasLasted }: Situation): string | u
   const { primary, isMoving } = set;
   const state = copyOn(hosts.get(primary), set);
   const mayBeStopping = isMoving && state?.role !== 'failed';
-  const isDown = hasLasted('primary down', state?.role !== 'primary', mayBeStopping ? moveMsMax : primaryDownMs);
+  // PG-23: a transfer that stalls ends by itself.
+  const isAtWork = state?.role === 'primary' || (isMoving && hosts.get(primary)?.databases[set.id]?.isSending === true);
+  const isDown = hasLasted('primary down', !isAtWork, mayBeStopping ? moveMsMax : primaryDownMs);
   if (hasLasted('primary absent', !hosts.has(primary), primaryAbsentMs)) return `${primary} does not answer any more`;
   if (!isDown) return undefined;
 

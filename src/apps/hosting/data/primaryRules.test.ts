@@ -193,3 +193,12 @@ test('PG-22: writes go on if no sound standby can take over', () => {
   expect(decided('b', { c: withPages }, 1_000, [], givenUp)).toBeUndefined();
   expect(decided('b', { c: withPages }, yieldRetryMs, [], givenUp)).toMatchObject(yielding);
 });
+
+test('PG-23: a primary stays while its unlogged tables cannot be copied, unless it is damaged', () => {
+  const drained = (state) => ({ ...leading({ standbys: ['b', 'c'], moveProblem: 'no room', ...state }), isLeaving: true });
+  const afterShutdown = (record) => decided('c', { a: drained({ role: 'stopped' }), c: withPages }, 0, [], { record });
+
+  expect(decided('b', { a: drained() })).toBeUndefined();
+  expect(afterShutdown({ isMoving: true })).toMatchObject({ primary: 'a', isMoving: false });
+  expect(afterShutdown({ isMoving: true, ...yielding })).toMatchObject({ primary: 'c' });
+});

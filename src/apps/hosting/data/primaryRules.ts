@@ -163,7 +163,7 @@ function beginMove({ set, followers, situation }: Primary): Step<Replicated> | u
   const { sync, next, preferred } = set;
   if (situation.hasLasted('preferred', preferred !== noPeer, moveMsMax))
     return { record: { ...set, preferred: noPeer } };
-  if (set.kind === 'volume' && mustStay(set, situation)) return undefined;
+  if (set.kind === 'volume' ? mustStay(set, situation) : wouldLoseRows(set, situation)) return undefined;
 
   const isDue = next === noPeer && followers.includes(sync) && reasonToMove(set, situation) !== undefined;
   return isDue ? { record: { ...set, isMoving: true } } : undefined;
@@ -172,6 +172,11 @@ function beginMove({ set, followers, situation }: Primary): Step<Replicated> | u
 /** On a peer that stops, the instance first answers its open requests. A conversion needs the files on its peer. */
 function mustStay({ name, former }: Volume, { self }: Situation): boolean {
   return former !== undefined || (self.isLeaving && self.claims[name] !== undefined);
+}
+
+/** PG-23: its unlogged tables have not reached the standby. Only damage is a reason to go without them. */
+function wouldLoseRows(database: Database, { self }: Situation): boolean {
+  return self.databases[database.id]?.moveProblem !== undefined && !isYielding(database);
 }
 
 function reasonToMove(set: Replicated, { self, hosts, mayHeal, hasLasted }: Situation): string | undefined {
@@ -203,7 +208,7 @@ function finishMove(set: Replicated, own: CopyState, situation: Situation): Step
   const reason = reasonToMove(set, situation);
   const isReady = isStaying(sync, situation) && copyOn(situation.hosts.get(sync), set)?.role === 'standby';
   // A volume cannot be unmounted while its flushes wait for a standby that is cut off.
-  const isBlocked = set.kind === 'volume' && !own.standbys.includes(sync);
+  const isBlocked = set.kind === 'volume' ? !own.standbys.includes(sync) : wouldLoseRows(set, situation);
   if (reason === undefined || !isReady || isBlocked || hasDefect(sync, set, situation))
     return { record: { ...set, isMoving: false } };
   if (own.role !== 'stopped') return undefined;

@@ -13,8 +13,9 @@ export interface LinkRequest {
   /**
    * `client`: a session of an application. `admin`: a standby, a backup or a cancellation.
    * `backup`: a base backup from a standby, which older peers refuse.
+   * `unlogged`: the unlogged tables of a primary that has stopped for a move.
    */
-  readonly purpose: 'client' | 'admin' | 'backup' | 'folder';
+  readonly purpose: 'client' | 'admin' | 'backup' | 'unlogged' | 'folder';
   readonly id: string;
   /** The link is refused in any other term. */
   readonly term: number;

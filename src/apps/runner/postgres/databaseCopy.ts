@@ -63,6 +63,8 @@ import { PostgresServer } from './postgresServer.ts';
 import { PrimaryControl } from './primaryControl.ts';
 import { Restorer } from './restore/restorer.ts';
 import { type Settings, standbyNameOf, synchronousNames } from './settings.ts';
+import { UnloggedReceiver } from './unlogged/unloggedReceiver.ts';
+import { UnloggedSender } from './unlogged/unloggedSender.ts';
 
 /** The messages by which a standby says that it can never follow its primary. */
 const divergedPattern =
@@ -83,6 +85,8 @@ export class DatabaseCopy {
   readonly #hold: DatabaseHold;
   readonly #damage: DamageNote;
   readonly #lostPages: LostPages;
+  readonly #sender: UnloggedSender;
+  readonly #receiver = new UnloggedReceiver();
   /** Only for a database with an image. */
   readonly #upkeep: ImageUpkeep | undefined;
   readonly #fence = new RestoreFence();
@@ -121,6 +125,7 @@ export class DatabaseCopy {
     this.#hold = new DatabaseHold(parts);
     this.#damage = new DamageNote(this.#folder.base);
     this.#lostPages = new LostPages(parts);
+    this.#sender = new UnloggedSender(parts);
     this.#upkeep = order.record.hasImage && new ImageUpkeep();
 
     // The server of an earlier runner may still use the files.
@@ -143,6 +148,7 @@ export class DatabaseCopy {
         this.#clientCount === 0 && { hasNoClients: true }),
       ...(lostByPrimary && { lostByPrimary }),
       ...(isSuspect && { isSuspect }),
+      ...this.#sender.stateIn(record.term),
       ...(this.#closedMs !== undefined && { closedMs: this.#closedMs }),
       ...(record.hold && { hold: this.#hold.stateFor(this.#ledRecord) }),
       ...(this.#restorer.outcome && { restored: this.#restorer.outcome }),
@@ -162,6 +168,8 @@ export class DatabaseCopy {
     this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined);
     this.#followClosing(record);
     if (isYielding(record) && !isYielding(before.record) && record.primary === this.#self) this.#beginYielding(record);
+    this.#sender.follow(record);
+    this.#receiver.follow(record);
     this.#fence.follow(order);
     if (this.#fence.isClosed) this.#closeClients();
     this.#hold.follow(this.#ledRecord, this.#clients);
@@ -238,8 +246,18 @@ export class DatabaseCopy {
   }
 
   acceptorOf(request: LinkRequest): ((link: Duplex) => void) | undefined {
+    if (request.purpose === 'unlogged') return this.#acceptorOfUnlogged(request);
+
     const server = this.connect(request);
     return server && ((link) => joinStreams(link, server));
+  }
+
+  #acceptorOfUnlogged({ term }: LinkRequest): ((link: Duplex) => void) | undefined {
+    const { record } = this.#order;
+    const phase = this.#phase;
+    const isHeir = record.isMoving && record.term === term && record.sync === this.#self;
+
+    return isHeir && phase.kind === 'standby' ? (link) => this.#receiver.accept(link, phase.run, term) : undefined;
   }
 
   #cancelWork(): void {
@@ -288,6 +306,9 @@ export class DatabaseCopy {
     if (spec === undefined || this.#isDrained || this.#mayRest(order)) {
       this.#isFallingAsleep = isResting(order);
       await this.#endServer('stop').finally(() => (this.#isFallingAsleep = false));
+      if (this.#mustSendUnlogged(order)) await this.#sender.send(order, signal);
+
+      signal.throwIfAborted();
       this.#enter({ kind: 'stopped' });
       return dataRetryMsMax;
     }
@@ -306,14 +327,21 @@ export class DatabaseCopy {
 
     switch (phase.kind) {
       case 'standby':
-        return isPrimary ? this.#beginPromotion(phase, record) : this.#standBy(phase);
+        return isPrimary ? this.#beginPromotion(phase, record, signal) : this.#standBy(phase);
       case 'promoting':
-        return this.#promote(phase, record);
+        return this.#promote(phase, record, signal);
       case 'primary':
         return this.#lead(phase, order);
       default:
         return this.#start(order, signal);
     }
+  }
+
+  /** PG-23: the role `stopped` lets the standby take over, so the unlogged tables go first. */
+  #mustSendUnlogged({ spec, movesUnloggedTables = false }: DatabaseOrder): boolean {
+    const isMoving = this.#movingSinceMs !== undefined && this.#order.record.isMoving;
+
+    return movesUnloggedTables && spec !== undefined && isMoving && this.#phase.kind !== 'stopped';
   }
 
   /** A standby stops after its primary, so that it has the whole log, and either can follow the other. */
@@ -356,6 +384,7 @@ export class DatabaseCopy {
     if (this.#copyReason !== undefined || !hasDirectory(home.folder.own, lineage))
       await this.#makeDirectory(home, order, signal);
     await home.folder.prepare(home.uid);
+    await this.#receiver.reset({ home, lineage }, signal);
     if (isPrimary) await this.#promotion.takeNew(record);
     else this.#checkRoom();
 
@@ -470,19 +499,23 @@ export class DatabaseCopy {
   }
 
   /** The phase changes before the request. If its reply is lost, the server must still count as one that has led. */
-  #beginPromotion({ run }: PhaseOf<'standby'>, { term }: Database): number {
+  async #beginPromotion({ run }: PhaseOf<'standby'>, { term }: Database, signal: AbortSignal): Promise<number> {
     this.#log(`Promoting this copy, because it is the primary of term ${term}.`);
     this.#enter({ kind: 'promoting', run, term });
+    await this.#receiver.install(run, term, signal);
     return noPause;
   }
 
-  async #promote({ run, term }: PhaseOf<'promoting'>, record: Database): Promise<number> {
+  async #promote({ run, term }: PhaseOf<'promoting'>, record: Database, signal: AbortSignal): Promise<number> {
     assert(record.primary === this.#self && record.term === term, 'PG-2: only the primary of the record is promoted');
 
     const query = 'select case when pg_is_in_recovery() then pg_promote(false) end as "isPromoting"';
     const [row] = (await run.server.query<{ isPromoting: boolean | null }>(query)) ?? [];
     const hasLeftRecovery = row?.isPromoting === null;
-    if (!hasLeftRecovery || (await this.#upkeep?.takeOver(run.server)) === false) return busyServerPollMs;
+    if (!hasLeftRecovery) return busyServerPollMs;
+
+    await this.#receiver.finish(run, signal);
+    if ((await this.#upkeep?.takeOver(run.server)) === false) return busyServerPollMs;
 
     // The note follows the promotion. After a crash between the two, the copy is promoted again, which loses nothing.
     await this.#promotion.note(record);

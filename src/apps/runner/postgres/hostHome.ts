@@ -1,6 +1,6 @@
 import { closeSync, openSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { Readable } from 'node:stream';
 import { shellWord } from '../../../foundation/base/index.ts';
 import { type DatabaseOrder, icuMajorMin } from '../../hosting/index.ts';
@@ -126,7 +126,7 @@ export class HostHome extends PostgresHome {
     options: HostOptions,
     print: Print,
   ): Promise<ProcessGroup> {
-    const command = `exec ${[join(this.#programs, program!), ...words].map(shellWord).join(' ')}`;
+    const command = `exec ${[resolve(this.#programs, program!), ...words].map(shellWord).join(' ')}`;
     const { base, own } = this.folder;
     const readOnly = ['bin', 'lib', 'share'].map((name) => join(dirname(this.#programs), name));
     const env = { HOME: own, PATH: '/usr/bin:/bin', LANG: 'C.UTF-8', ...options.env };

@@ -23,6 +23,14 @@ export const orderAgeMsMax = 10_000;
 export const databaseSizeMs = 10_000;
 /** The time for a clean shutdown of PostgreSQL. */
 export const shutdownMsMax = 20_000;
+/** The transfer of unlogged tables fails after this long without progress. The standby has that time for the log, too. */
+export const unloggedStallMsMax = 20_000;
+/** A standby has this much more time to write all of their files to its disk. */
+export const unloggedSyncMsMax = 120_000;
+/** After such a failure a primary serves for this long before the next attempt, which stops it again. */
+export const moveRetryMs = 300_000;
+/** The longest line of text in that transfer. */
+export const unloggedLineBytesMax = 4_096;
 /** A standby that exits this often in a row is copied again. */
 export const standbyExitsMax = 3;
 /** The files from before a restore or a forced failover stay for this long. */

@@ -119,6 +119,7 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
     outage,
     lostPages && `its primary has lost pages of the file ${lostPages.path}`,
     own?.isFull && `the disk of ${primary} is nearly full, so it accepts only reads`,
+    own?.moveProblem && `it cannot move, because its unlogged tables cannot be copied: ${own.moveProblem}`,
     own?.isCrowded && 'all its connections are in use',
     own?.extensionProblem,
     own?.risk,

@@ -85,7 +85,7 @@ export class HostedData {
         );
       },
       machines: () => this.#system.machines,
-      allowsVolumes: () => this.#system.level >= levelFor.volumes,
+      level: () => this.#system.level,
       specs: () => runner.data.specs,
       follow: (order, isNeeded) => {
         const key = createHmac('sha256', runtime.deployKey).update('data tier').digest('hex');
