@@ -33,8 +33,8 @@ function cutJournal(image) {
   zero(image, ask(image, `bmap <8> ${start}`));
 }
 
-function isDirectoryDirty(image) {
-  const region = Math.floor(Number(ask(image, 'bmap /own/files 0')) / 1024);
+function isDirty(image, block) {
+  const region = Math.floor(Number(block) / 1024);
 
   return readFileSync(join(dirname(image), 'stamps')).readBigInt64LE(512 + 8 * region) === -1n;
 }
@@ -116,7 +116,7 @@ test('a primary that is truncated, deleted, or damaged without checksums hands o
 
   // In a dirty region the other copies would undo the damage before the trial.
   const image = imageIn((await apps.holder()).data);
-  await expect.poll(() => isDirectoryDirty(image), patience).toBe(false);
+  await expect.poll(() => isDirty(image, ask(image, 'bmap /own/files 0')), patience).toBe(false);
   await damageAtRest(apps, damages.directory, ([primary]) => [primary]);
   await expectFiles();
 
@@ -146,6 +146,34 @@ test.each(['the primary', 'all copies'])(
     expect(await apps.inside('cat data/last')).toBe('synced');
   },
 );
+
+test('a sector that no copy has gives an I/O error, also after a restart, until it is overwritten (VOL-23)', async () => {
+  const { apps } = await withFiles(1);
+  const [peer] = apps.running;
+  const read = (name) => apps.inside(`cat data/${name} | wc -c`).catch(String);
+  const restart = async () => {
+    await peer.stop();
+    await apps.system.start(peer);
+    await apps.untilServing();
+  };
+
+  // Only a region at rest keeps its checksums in a restart.
+  const image = imageIn(peer.data);
+  const block = await vi.waitUntil(() => Number(ask(image, 'bmap /own/files/f7 3')), patience);
+  await expect.poll(() => isDirty(image, block), patience).toBe(false);
+  zero(image, block);
+
+  for (let restarts = 0; restarts < 2; restarts++) {
+    await restart();
+    expect(await read('f7')).toContain('Input/output error');
+    expect([await read('f6'), await read('f8')]).toEqual(['500000', '500000']);
+  }
+  await expect.poll(() => statusOf(apps), patience).toContain('no copy had their content');
+
+  await apps.inside('dd if=/dev/zero of=data/f7 bs=4096 seek=3 count=1 conv=notrunc,fsync');
+  await restart();
+  expect(await read('f7')).toBe('500000');
+});
 
 test('a repair by e2fsck keeps the image, and raises a condition (VOL-15)', async () => {
   const { apps } = await withFiles(1);

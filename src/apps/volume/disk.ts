@@ -50,8 +50,8 @@ export type DiskOperation =
    * `retireSaved` does the same within a limit of space.
    */
   | { readonly kind: 'dropSaved' | 'setSavedAside' | 'retireSaved' }
-  /** Puts the right bytes back, or without any removes the checksum. It skips a sector that was written meanwhile. */
-  | { readonly kind: 'recover'; readonly sector: DamagedSector; readonly bytes?: Bytes }
+  /** Replaces the bytes, and keeps the checksum. It skips a sector that was written meanwhile. */
+  | { readonly kind: 'recover'; readonly sector: DamagedSector; readonly bytes: Bytes }
   /** All earlier operations are durable before a later one begins. */
   | { readonly kind: 'sync' };
 

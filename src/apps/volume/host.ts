@@ -31,7 +31,9 @@ export interface VolumeHost {
   isInUse(): boolean;
   /** A damaged extent was found on a peer, and was repaired. */
   onDamage(peer: string, extent: number): void;
-  /** No copy has the right bytes of a damaged sector, so it stays as it is. */
-  onLoss(sector: Range): void;
+  /** No copy has the right bytes of a damaged sector. Returns the mark that takes the place of its `bytes` (VOL-23). */
+  onLoss(sector: Range, bytes: Bytes): Bytes;
+  /** Whether one of these whole sectors is such a mark. */
+  hasLostSector(bytes: Bytes): boolean;
   onRestartCheck(findings: RestartFindings): void;
 }

@@ -14,8 +14,9 @@ import { Scrub } from './scrub.ts';
 import { SectorRecovery } from './sectorRecovery.ts';
 
 /**
- * A volume, as a file system uses it. A call may wait, and never fails. After its term has ended, none calls back. The
- * caller limits its open calls, and does not change the bytes of a write afterwards.
+ * A volume, as a file system uses it. A call may wait, and never fails: a lost sector reads as its mark (VOL-23). After
+ * its term has ended, none calls back. The caller limits its open calls, and does not change the bytes of a write
+ * afterwards.
  */
 export interface Device {
   read(range: Range, done: (bytes: Bytes) => void): void;
@@ -61,12 +62,11 @@ export class Primary implements Device {
     const { origin, copies } = order.record;
     const isForced = origin !== '' && origin !== 'new';
     this.#givenUpPeers = new Set(isForced ? copies : []);
-    this.recovery = new SectorRecovery(
-      host,
-      this.#copies,
-      (peer) => this.#givenUpPeers.has(peer),
-      () => this.scrub.onDamage(),
-    );
+    this.recovery = new SectorRecovery(host, this.#copies, {
+      isGivenUp: (peer) => this.#givenUpPeers.has(peer),
+      onDamage: () => this.scrub.onDamage(),
+      write: (change) => this.write(change, () => undefined),
+    });
     this.scrub = new Scrub(this.#source, this.#copies, (change) => this.write(change, () => undefined));
 
     for (const [region, stamp] of image.stamps)
@@ -133,6 +133,10 @@ export class Primary implements Device {
     return this.#image.stampOf(region) === blankStamp;
   }
 
+  hasLostSector(bytes: Bytes): boolean {
+    return this.#host.hasLostSector(bytes);
+  }
+
   write(change: Change, done: () => void): void {
     if (this.#isClosed) return;
 
@@ -140,6 +144,7 @@ export class Primary implements Device {
 
     const parts = this.#partsOf(change);
     this.#image.write([...parts.values()]);
+    this.recovery.noteWrite(change);
     for (const [peer, copy] of this.#copies) copy.write(parts, this.#mayFallBehind(peer));
 
     for (const [region, part] of parts) {

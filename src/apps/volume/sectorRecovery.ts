@@ -1,9 +1,18 @@
 import type { Bytes } from '../../foundation/base/index.ts';
 import type { DamagedSector } from './disk.ts';
-import { overlaps, type Range, rangeOf } from './geometry.ts';
+import { type Change, overlaps, partOf, type Range, rangeOf } from './geometry.ts';
 import type { VolumeHost } from './host.ts';
 import { blockedReadTicks } from './limits.ts';
 import type { RemoteCopy } from './remoteCopy.ts';
+
+export interface RecoveryHost {
+  /** Whether a read goes on without the reply of a peer. */
+  isGivenUp(peer: string): boolean;
+  /** A sector was recovered. */
+  onDamage(): void;
+  /** Changes all copies. */
+  write(change: Change): void;
+}
 
 /** One request for an extent to all other copies. */
 interface Attempt {
@@ -21,24 +30,18 @@ interface Attempt {
 export class SectorRecovery {
   readonly #host: VolumeHost;
   readonly #copies: ReadonlyMap<string, RemoteCopy>;
-  readonly #isGivenUp: (peer: string) => boolean;
-  readonly #onDamage: () => void;
+  readonly #primary: RecoveryHost;
   readonly #attempts = new Set<Attempt>();
+  /** For each last look at lost sectors: the ranges that have changed since it began. */
+  readonly #changesSince = new Set<Range[]>();
   #awaitedPeer: string | undefined;
   #blockedTicksLeft = 0;
   #isClosed = false;
 
-  /** `isGivenUp`: whether a read goes on without the reply of a peer. `onDamage`: a sector was recovered. */
-  constructor(
-    host: VolumeHost,
-    copies: ReadonlyMap<string, RemoteCopy>,
-    isGivenUp: (peer: string) => boolean,
-    onDamage: () => void,
-  ) {
+  constructor(host: VolumeHost, copies: ReadonlyMap<string, RemoteCopy>, primary: RecoveryHost) {
     this.#host = host;
     this.#copies = copies;
-    this.#isGivenUp = isGivenUp;
-    this.#onDamage = onDamage;
+    this.#primary = primary;
   }
 
   /** A silent peer that may have the last good version of a sector for which a read waits. */
@@ -59,6 +62,10 @@ export class SectorRecovery {
       if (damaged.length > 0) this.#recover(damaged, retry);
       else done(bytes);
     });
+  }
+
+  noteWrite(range: Range): void {
+    for (const changes of this.#changesSince) changes.push(range);
   }
 
   tick(): void {
@@ -106,6 +113,7 @@ export class SectorRecovery {
       if (this.#host.checksum(bytes) !== sector.checksum) continue;
 
       this.#host.disk.apply({ kind: 'recover', sector, bytes });
+      this.noteWrite(sector);
       missing.delete(sector);
     }
 
@@ -118,11 +126,11 @@ export class SectorRecovery {
 
     if (missing.size === 0) {
       this.#host.onDamage(this.#host.peer, range.offset / range.length);
-      this.#onDamage();
+      this.#primary.onDamage();
       return done(true);
     }
 
-    const awaited = [...open.keys()].find((peer) => !this.#isGivenUp(peer));
+    const awaited = [...open.keys()].find((peer) => !this.#primary.isGivenUp(peer));
     if (awaited === undefined) return this.#acceptLoss(attempt);
 
     this.#awaitedPeer = awaited;
@@ -135,15 +143,31 @@ export class SectorRecovery {
     const wasSought = ({ offset, checksum }: DamagedSector): boolean =>
       [...missing].some((one) => one.offset === offset && one.checksum === checksum);
 
-    this.#host.disk.read(range, (_bytes, damaged) => {
+    const changes: Range[] = [];
+    this.#changesSince.add(changes);
+
+    this.#host.disk.read(range, (bytes, damaged) => {
+      this.#changesSince.delete(changes);
       if (this.#isClosed) return;
 
-      for (const sector of damaged.filter(wasSought)) {
-        this.#host.onLoss(sector);
-        this.#host.disk.apply({ kind: 'recover', sector });
-      }
+      const lost = damaged.filter((sector) => wasSought(sector) && !changes.some((one) => overlaps(one, sector)));
+      if (lost.length > 0) this.#markLost(lost, { ...range, bytes });
 
       done(true);
     });
+  }
+
+  /**
+   * VOL-23: a mark is an ordinary write, so copies, snapshots and restore points keep it until the next one. That write
+   * makes its region dirty, which a crash leaves without checksums. So the damaged bytes are replaced for good before.
+   */
+  #markLost(sectors: readonly DamagedSector[], extent: Change): void {
+    const { disk } = this.#host;
+    const marked = sectors.map((sector) => ({ sector, bytes: this.#host.onLoss(sector, partOf(extent, sector).bytes!) }));
+
+    for (const { sector, bytes } of marked) disk.apply({ kind: 'recover', sector, bytes });
+    disk.apply({ kind: 'sync' });
+
+    for (const { sector, bytes } of marked) this.#primary.write({ offset: sector.offset, length: sector.length, bytes });
   }
 }

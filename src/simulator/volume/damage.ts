@@ -1,4 +1,5 @@
 /** A damaged sector keeps the number of its write for the checker, with these bits added. */
+const lostBit = 1 << 28;
 const damagedBit = 1 << 29;
 const checksumBit = 1 << 30;
 
@@ -8,6 +9,15 @@ export function damaged(value: number, hasChecksum: boolean): number {
 
 export function isDamaged(value: number): boolean {
   return (value & damagedBit) !== 0;
+}
+
+/** Returns the mark of a damaged sector that no copy has. A real one is the same for all sectors. */
+export function markedLost(value: number): number {
+  return value | lostBit;
+}
+
+export function isLost(value: number): boolean {
+  return (value & lostBit) !== 0;
 }
 
 /** Whether the disk notices the damage. */
@@ -20,7 +30,7 @@ export function withoutChecksum(value: number): number {
 }
 
 export function undamaged(value: number): number {
-  return value & ~(damagedBit | checksumBit);
+  return value & ~(lostBit | damagedBit | checksumBit);
 }
 
 /** A check of the file system notices damage only in these sectors. */

@@ -154,10 +154,10 @@ export class DiskModel {
     }
   }
 
-  #atomsOfRecovery(sector: DamagedSector, bytes: Change['bytes']): readonly Atom[] {
+  #atomsOfRecovery(sector: DamagedSector, bytes: Uint8Array): readonly Atom[] {
     const isCurrent = this.#damageIn(sector)[0]?.checksum === sector.checksum;
 
-    return isCurrent ? atomsOfWrite({ ...sector, bytes: bytes ?? this.#bytesIn(sector) }) : [];
+    return isCurrent ? atomsOfWrite({ ...sector, bytes }) : [];
   }
 
   #atomsOfCopy(extent: number, from: 'image' | 'savedImage', to: 'image' | 'savedImage'): readonly Atom[] {

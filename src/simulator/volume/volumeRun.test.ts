@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { withoutStandby } from '../../apps/hosting/index.ts';
 import { dirtyStamp } from '../../apps/volume/index.ts';
-import { isDamaged, isMetadata } from './damage.ts';
+import { isDamaged, isLost, isMetadata } from './damage.ts';
 import { geometry, sectorCount, sectorsOf } from './medium.ts';
 import { VolumeRun } from './volumeRun.ts';
 
@@ -13,6 +13,7 @@ class Story extends VolumeRun {
   operations = [];
   repairs = [];
   hasReadDamage = false;
+  lastRead;
 
   constructor(peers) {
     super('volume', { seed: 1, peers }, {});
@@ -90,6 +91,7 @@ class Story extends VolumeRun {
 
   onRead(record, found) {
     super.onRead(record, found);
+    this.lastRead = found;
     this.hasReadDamage ||= found.some(isDamaged);
   }
 
@@ -305,6 +307,28 @@ test.each([
     expect(story.damagedPeers).toEqual([]);
   },
 );
+
+test.each([1, 3])('with %i peers, a sector that no copy has stays marked as lost (VOL-23)', (peers) => {
+  const story = new Story(peers);
+  const { primary, copies } = story.record;
+  story.rest();
+
+  const imageOn = (peer) => story.diskOf(peer).current.image;
+  const sector = imageOn(primary).findLastIndex((value, one) => value !== 0 && !isMetadata(one));
+  for (const peer of copies) story.damageSectors(peer, [sector], true);
+
+  // A comparison finds it, or the next mount does.
+  story.run(40);
+  if (peers > 1) expect(copies.map((peer) => isLost(imageOn(peer)[sector]))).toEqual([true, true, true]);
+
+  for (let restarts = 0; restarts < 2; restarts++) {
+    story.lastRead = undefined;
+    story.restart(copies);
+    story.universe.runFor(60_000, () => story.lastRead !== undefined);
+
+    expect(isLost(story.lastRead[sector])).toBe(true);
+  }
+});
 
 test('no write waits for a silent third copy, which catches up afterwards', () => {
   const story = new Story(3);

@@ -9,6 +9,7 @@ import {
 } from '../../apps/volume/index.ts';
 import type { Universe } from '../../foundation/world/simulated/index.ts';
 import { type DataMachine, type DataServer, dataName } from '../data/dataMachine.ts';
+import { isLost, markedLost } from './damage.ts';
 import type { After, DiskModel } from './diskModel.ts';
 import { LinkEnd, type Route } from './linkModel.ts';
 import { geometry, sectorBytes } from './medium.ts';
@@ -95,7 +96,11 @@ export class VolumeServer implements DataServer {
         newId: () => random.hex(16),
         isInUse: () => this.#user !== undefined,
         onDamage: (peer, extent) => this.#network.onDamage(peer, extent),
-        onLoss: ({ offset }) => this.#network.onLoss(this.#running!.record, offset / sectorBytes),
+        onLoss: ({ offset }, bytes) => {
+          this.#network.onLoss(this.#running!.record, offset / sectorBytes);
+          return new Uint8Array(new Uint32Array(bytes.slice().buffer).map(markedLost).buffer);
+        },
+        hasLostSector: (bytes) => new Uint32Array(bytes.slice().buffer).some(isLost),
         onRestartCheck: (findings) => this.#network.onRestartCheck(name, findings),
       },
       order,

@@ -1,10 +1,12 @@
 import type { Device } from '../../volume/index.ts';
 import { DeviceFile } from './fuse/deviceFile.ts';
+import type { LostSectors } from './lostSectors.ts';
 import type { AttachOrder, BlockReport } from './messages.ts';
 
 /** One use of a device by the kernel, from its order to its release. */
 export class Attachment {
   readonly order: AttachOrder;
+  readonly #lost: LostSectors;
   readonly #report: (report: BlockReport) => void;
   #file: DeviceFile | undefined;
   #problem: string | undefined;
@@ -13,8 +15,9 @@ export class Attachment {
   /** The heartbeats for which the device has left all its open calls waiting. */
   stalledBeats = 0;
 
-  constructor(order: AttachOrder, report: (report: BlockReport) => void) {
+  constructor(order: AttachOrder, lost: LostSectors, report: (report: BlockReport) => void) {
     this.order = order;
+    this.#lost = lost;
     this.#report = report;
   }
 
@@ -30,7 +33,7 @@ export class Attachment {
     });
 
     try {
-      this.#file = await DeviceFile.mount(await Promise.race([device, disconnected]), path);
+      this.#file = await DeviceFile.mount(await Promise.race([device, disconnected]), this.#lost, path);
       if (this.isConnected) this.#report({ kind: 'attached', path });
       else this.#file.disconnect();
 

@@ -1,4 +1,4 @@
-import { attempt } from '../../../foundation/base/index.ts';
+import { attempt, type Bytes } from '../../../foundation/base/index.ts';
 import type { RestartFindings } from '../../volume/index.ts';
 import { ReplacedBlocks } from './disk/replacedBlocks.ts';
 import { damageLinesMax, incidentPollBeats } from './limits.ts';
@@ -23,13 +23,13 @@ export class DamageLog {
     this.#print(`The copy on ${peer} was damaged at byte ${offset}, and was repaired. Check that disk.`);
   }
 
-  onLoss(peer: string, offset: number): void {
-    const line = `The copy on ${peer} is damaged at byte ${offset}, and no other copy has that sector.`;
+  onLoss(peer: string, offset: number, bytes: Bytes): void {
+    const line = `The copy on ${peer} is damaged at byte ${offset}, and no other copy has that sector. Reading it fails until it is overwritten.`;
     this.#print(line);
-    if (this.incident !== undefined) return;
 
-    attempt(() => this.#replaced.addIncident(lossSummary, line));
-    this.incident = this.#replaced.lastIncident;
+    if (this.incident === undefined) attempt(() => this.#replaced.addIncident(lossSummary, line));
+    this.incident ??= this.#replaced.lastIncident;
+    attempt(() => this.#replaced.keepSector(offset, bytes));
   }
 
   /** A crash leaves differences on good disks too, so they are no incident. */

@@ -15,6 +15,7 @@ import type { Snapshot } from './disk/snapshot.ts';
 import { isZero } from './disk/zeros.ts';
 import { diskRetryMs, geometry, hostReserveBytes } from './limits.ts';
 import { type CopyLinks, type FollowerLink, type Greeting, unmountedBytes } from './links/copyLinks.ts';
+import { LostSectors } from './lostSectors.ts';
 import type { AttachOrder, BlockReport, BlockSettings, JudgeOrder, PointOrder } from './messages.ts';
 import { ServedPoints } from './servedPoints.ts';
 
@@ -34,6 +35,7 @@ export class ServedCopy {
   readonly #context: CopyContext;
   readonly #base: string;
   readonly #damage: DamageLog;
+  readonly #lost: LostSectors;
   #order: VolumeOrder;
   /** Undefined while the files are being opened or closed. */
   #running: { readonly copy: VolumeCopy; readonly disk: FileDisk; readonly files: CopyFiles } | undefined;
@@ -53,6 +55,7 @@ export class ServedCopy {
     this.#order = order;
     this.#base = new StoreFolder(context.stores, order.record).base;
     this.#damage = new DamageLog(this.#base, (line) => this.#log(line));
+    this.#lost = new LostSectors(order.record.id);
     this.#lastChange = this.#open();
   }
 
@@ -142,7 +145,7 @@ export class ServedCopy {
     const { copy, disk } = this.#running ?? {};
     if (!copy?.isOpen || order.term !== this.#order.record.term) return;
 
-    const attachment = new Attachment(order, this.#context.report);
+    const attachment = new Attachment(order, this.#lost, this.#context.report);
     this.attachments.add(attachment);
 
     const points = this.#pointsOf(copy);
@@ -282,7 +285,11 @@ export class ServedCopy {
       newId: () => randomBytes(8).toString('hex'),
       isInUse: () => [...this.attachments].some(({ isConnected }) => isConnected),
       onDamage: (peer, extent) => this.#damage.onRepair(peer, extent * geometry.extentBytes),
-      onLoss: ({ offset }) => this.#damage.onLoss(self, offset),
+      onLoss: ({ offset }, bytes) => {
+        this.#damage.onLoss(self, offset, bytes);
+        return this.#lost.mark;
+      },
+      hasLostSector: (bytes) => this.#lost.isIn(bytes),
       onRestartCheck: (findings) => this.#damage.onRestartCheck(self, findings),
     };
   }

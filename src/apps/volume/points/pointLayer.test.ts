@@ -5,6 +5,7 @@ import { wholeRangeOf } from './pointArea.ts';
 import { PointLayer } from './pointLayer.ts';
 
 const sectorBytes = 512;
+const lostMark = Buffer.alloc(sectorBytes, 'lost');
 const volumeBytes = 32 * 1024;
 const geometry = { sectorBytes, extentBytes: 1024, regionBytes: 4096, offset: volumeBytes };
 
@@ -25,6 +26,10 @@ class ModelDevice {
   isBlank(region) {
     const bytes = this.present.subarray(region * geometry.regionBytes, (region + 1) * geometry.regionBytes);
     return bytes.every((byte) => byte === 0);
+  }
+
+  hasLostSector(bytes) {
+    return Buffer.from(bytes).includes(lostMark);
   }
 
   read({ offset, length }, done) {
@@ -197,6 +202,7 @@ describe.each([256, 70])('with %i slots', (slotsMax) => {
 test('the check finds a layer whose flushes have no effect', () => {
   const withoutFlushes = (device) => ({
     isBlank: (region) => device.isBlank(region),
+    hasLostSector: (bytes) => device.hasLostSector(bytes),
     read: (range, done) => device.read(range, done),
     write: (change, done) => device.write(change, done),
     flush: (done) => (device.random.chance(0.3) ? device.write({ offset: 0, length: 0 }, done) : device.flush(done)),
@@ -239,12 +245,15 @@ test('POINT-1: no flush returns between a point and its release', () => {
   expect(isFlushed).toBe(true);
 });
 
-test('a damaged header costs the points, and later ones use none of their entries', () => {
+test.each([
+  ['a damaged header', new Uint8Array(16).fill(7), 0],
+  ['a lost sector of the table', lostMark, geometry.regionBytes],
+])('%s costs the points, and later ones use none of their entries', (_, bytes, at) => {
   const rig = new Rig(3);
   for (let i = 0; i < 40; i++) (i === 20 ? rig.take : rig.write).call(rig);
   rig.call((done) => rig.layer.flush(done));
 
-  rig.device.durable.fill(7, volumeBytes, volumeBytes + 16);
+  rig.device.durable.set(bytes, volumeBytes + at);
   rig.losePower();
   expect(rig.layer.points).toEqual([]);
 

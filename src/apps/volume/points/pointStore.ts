@@ -19,6 +19,7 @@ import { SlotTable } from './slotTable.ts';
 export interface SparseDevice extends Device {
   /** True only if the region has nothing but zeros. */
   isBlank(region: number): boolean;
+  hasLostSector(bytes: Bytes): boolean;
 }
 
 /**
@@ -26,10 +27,10 @@ export interface SparseDevice extends Device {
  * in progress. Each flush is awaited, because a restart can mix the unflushed sectors of two copies (VOL-18).
  */
 export class PointStore {
-  readonly table = new SlotTable();
+  table = new SlotTable();
   readonly #device: SparseDevice;
   readonly #area: PointArea;
-  /** Its header is unreadable, so the area is emptied before its next use. */
+  /** Its header or its table is unreadable, so the area is emptied before its next use. */
   #isDamaged = false;
   header = noPoints;
 
@@ -129,9 +130,19 @@ export class PointStore {
     if (at >= length || this.#device.isBlank((offset + at) / regionBytes)) return done();
 
     this.#device.read({ offset: offset + at, length: regionBytes }, (bytes) => {
+      if (this.#device.hasLostSector(bytes)) return this.#giveUpPoints(done);
+
       this.table.load(at / entryBytes, bytes);
       this.#loadTable(at + regionBytes, done);
     });
+  }
+
+  /** VOL-23: without one of its entries, any point could show later content as its own. */
+  #giveUpPoints(done: () => void): void {
+    this.#isDamaged = true;
+    this.header = noPoints;
+    this.table = new SlotTable();
+    done();
   }
 
   /** An extent with only zeros gives undefined. */

@@ -216,10 +216,8 @@ export class CopyFiles {
     this.#stamps.set(0, Buffer.from(JSON.stringify({ format, ...header }).padEnd(headerBytes)));
   }
 
-  async #recover(sector: DamagedSector, bytes: Bytes | undefined): Promise<void> {
-    if (!(await this.checksums.isCurrent(sector))) return;
-
-    await (bytes === undefined ? this.checksums.remove(sector) : this.image.write(sector.offset, [bytes]));
+  async #recover(sector: DamagedSector, bytes: Bytes): Promise<void> {
+    if (await this.checksums.isCurrent(sector)) await this.image.write(sector.offset, [bytes]);
   }
 
   get #savedFolder(): string {

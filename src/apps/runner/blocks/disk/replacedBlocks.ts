@@ -1,7 +1,7 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync } from 'node:fs';
+import { closeSync, constants, existsSync, mkdirSync, openSync, readdirSync, readFileSync, renameSync, statSync, writeFileSync, writeSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
-import { attempt } from '../../../../foundation/base/index.ts';
+import { attempt, type Bytes } from '../../../../foundation/base/index.ts';
 import { syncPath } from '../../../../foundation/disk/index.ts';
 import { replacedName } from '../../data/index.ts';
 import { makePassage, privateDirectoryMode } from '../../machine/index.ts';
@@ -46,6 +46,19 @@ export class ReplacedBlocks {
     writeFileSync(join(place, reportName), `${summary}\n\n${details}\n`, { flush: true });
 
     return place;
+  }
+
+  /** VOL-15: keeps the damaged bytes of a lost sector beside the last report, at their offset in the file `sectors`. */
+  keepSector(offset: number, bytes: Bytes): void {
+    const [place] = this.#placesWith(reportName);
+    if (place === undefined) return;
+
+    const file = openSync(join(place, 'sectors'), constants.O_WRONLY | constants.O_CREAT);
+    try {
+      writeSync(file, bytes, 0, bytes.length, offset);
+    } finally {
+      closeSync(file);
+    }
   }
 
   /** Makes a folder an entry, and returns its new path. */

@@ -3,8 +3,9 @@ import { once } from 'node:events';
 import { closeSync, openSync, read, writevSync } from 'node:fs';
 import { constants } from 'node:os';
 import { attempt, type Bytes } from '../../../../foundation/base/index.ts';
-import type { Change, Device } from '../../../volume/index.ts';
+import type { Change, Device, Range } from '../../../volume/index.ts';
 import { openBytesMax, openRequestsMax, transferBytesMax } from '../limits.ts';
+import type { LostSectors } from '../lostSectors.ts';
 import {
   type FuseRequest,
   fileMode,
@@ -28,6 +29,7 @@ const passingErrors = ['ENOENT', 'EINTR', 'EAGAIN'];
 export class DeviceFile {
   readonly #connection: number;
   readonly #device: Device;
+  readonly #lost: LostSectors;
   readonly #buffer = Buffer.allocUnsafeSlow(requestBytesMax);
   readonly #unanswered = new Set<bigint>();
   #openCalls = 0;
@@ -44,14 +46,15 @@ export class DeviceFile {
   /** The calls of the device that have returned. */
   returnedCalls = 0;
 
-  private constructor(connection: number, device: Device) {
+  private constructor(connection: number, device: Device, lost: LostSectors) {
     this.#connection = connection;
     this.#device = device;
+    this.#lost = lost;
     this.#readNext();
   }
 
   /** Mounts it over an existing file. Rejects if the kernel refuses. */
-  static async mount(device: Device, path: string): Promise<DeviceFile> {
+  static async mount(device: Device, lost: LostSectors, path: string): Promise<DeviceFile> {
     const connection = openSync('/dev/fuse', 'r+');
     const words = [
       '--internal-only',
@@ -70,7 +73,7 @@ export class DeviceFile {
       const [[code], errors] = await Promise.all([once(child, 'close'), child.stderr?.toArray()]);
       if (code !== 0) throw new Error(errors?.join('').split('\n')[0]);
 
-      return new DeviceFile(connection, device);
+      return new DeviceFile(connection, device, lost);
     } catch (error) {
       closeSync(connection);
       throw error;
@@ -115,7 +118,17 @@ export class DeviceFile {
 
     if (request.kind === 'write') this.#write(id, request.change);
     else if (request.kind === 'flush') this.#flush(id);
-    else this.#device.read(request.range, this.#beginCall(id, request.range.length));
+    else this.#read(id, request.range);
+  }
+
+  /** VOL-23: all reads of all mounts pass here. The kernel repeats a large one that fails page by page. */
+  #read(id: bigint, range: Range): void {
+    const endCall = this.#beginCall(id, range.length);
+
+    this.#device.read(range, (bytes) => {
+      if (this.#lost.isIn(bytes)) this.#reply(id, noBytes, constants.errno.EIO);
+      endCall(bytes);
+    });
   }
 
   /** A discard takes long, so its reply waits for it. */
