@@ -11,8 +11,7 @@ const patience = { timeout: 30_000, interval: 50 };
 const tables = `create unlogged table cache (n serial primary key, place point, note text);
   create index on cache using gist (place);
   insert into cache (place, note) select point(n, n), (select string_agg(md5(n || ' ' || i), '') from generate_series(1, 200) i)
-  from generate_series(1, 500) n;
-  begin; delete from cache; rollback`;
+  from generate_series(1, 500) n`;
 const content = "select concat_ws(' ', count(*), md5(string_agg(note, '' order by n))) from cache";
 
 const otherPeer = () => runners.record.copies.find((name) => name !== runners.record.primary);
@@ -38,6 +37,7 @@ afterAll(() => runners.stop());
 
 test('planned moves keep the rows, indexes and sequence of an unlogged table', async () => {
   await runners.sql(tables);
+  await runners.sql('begin; delete from cache; rollback');
 
   for (const expectedId of ['501', '502']) {
     const before = await runners.sql(content);

@@ -163,11 +163,15 @@ export class SectorRecovery {
    */
   #markLost(sectors: readonly DamagedSector[], extent: Change): void {
     const { disk } = this.#host;
-    const marked = sectors.map((sector) => ({ sector, bytes: this.#host.onLoss(sector, partOf(extent, sector).bytes!) }));
+    const marked = sectors.map((sector) => ({
+      sector,
+      bytes: this.#host.onLoss(sector, partOf(extent, sector).bytes!),
+    }));
 
     for (const { sector, bytes } of marked) disk.apply({ kind: 'recover', sector, bytes });
     disk.apply({ kind: 'sync' });
 
-    for (const { sector, bytes } of marked) this.#primary.write({ offset: sector.offset, length: sector.length, bytes });
+    for (const { sector, bytes } of marked)
+      this.#primary.write({ offset: sector.offset, length: sector.length, bytes });
   }
 }

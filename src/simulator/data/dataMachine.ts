@@ -1,4 +1,11 @@
-import { type DataOrder, DataPeer, type MachineData, type Replicated, servedKindOf, type VolumeState } from '../../apps/hosting/index.ts';
+import {
+  type DataOrder,
+  DataPeer,
+  type MachineData,
+  type Replicated,
+  servedKindOf,
+  type VolumeState,
+} from '../../apps/hosting/index.ts';
 import type { Random } from '../../foundation/base/index.ts';
 import { featureLevel } from '../../foundation/membership/index.ts';
 import type { Universe } from '../../foundation/world/simulated/index.ts';

@@ -39,7 +39,8 @@ export class PostgresRun extends DataRun {
   protected faultsOf(machine: DataMachine): Readonly<Record<string, Fault>> {
     return {
       'crash of PostgreSQL': () => this.#modelOn(machine)?.stop(),
-      'pages that the primary has lost': () => this.#alarms.set(this.universe.random.pick(this.machines), this.record?.term),
+      'pages that the primary has lost': () =>
+        this.#alarms.set(this.universe.random.pick(this.machines), this.record?.term),
     };
   }
 

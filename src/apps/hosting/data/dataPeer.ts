@@ -134,7 +134,8 @@ export class DataPeer {
   }
 
   get #isBusy(): boolean {
-    const isOpening = (set: Replicated): boolean => set.sync === noPeer && !set.isAlone && !set.isWaiting && !set.isStalled;
+    const isOpening = (set: Replicated): boolean =>
+      set.sync === noPeer && !set.isAlone && !set.isWaiting && !set.isStalled;
     const isChanging = (set: AnySet): boolean =>
       set.kind === 'folder'
         ? set.openFor === '' && [...this.#hosts.values()].some(({ claims }) => set.name in claims)

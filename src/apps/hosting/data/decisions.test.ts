@@ -118,7 +118,10 @@ test('a restore whose archiver never catches up ends, although it notes meanwhil
 test('a standby does not take over from a primary that sends its unlogged tables (PG-23)', () => {
   const moving = { ...volume, kind: 'database', isMoving: true };
   const withState = (state) => ({ databases: { x: { lineage: 'line', ...state } } });
-  const peersWith = (isSending) => ({ b: withState({ role: 'standby' }), a: withState({ role: 'starting', isSending }) });
+  const peersWith = (isSending) => ({
+    b: withState({ role: 'standby' }),
+    a: withState({ role: 'starting', isSending }),
+  });
 
   expect(next(moving, peersWith(true), 600_000)).toBeUndefined();
   expect(next(moving, peersWith(undefined), 600_000)).toMatchObject({ primary: 'b' });

@@ -22,7 +22,7 @@ const database = {
 const absent = {};
 
 /** The record that primary a writes after the situation has lasted for some time. */
-function decided(sync, peers, forMs = 0, siblings = [], { record, awaitedPeers } = {}) {
+function decided(sync, peers, forMs = 0, siblings = [], { record, awaitedPeers, passesMs = [0, forMs] } = {}) {
   const hostOf = (peer) => {
     const role = peer === 'a' ? 'primary' : 'standby';
     const state = { role, term: 2, lineage: 'l', timeline: 1, standbys: ['b', 'c'], figures: { bytes: 0 } };
@@ -48,10 +48,12 @@ function decided(sync, peers, forMs = 0, siblings = [], { record, awaitedPeers }
     hasLasted: durations.hasLasted.bind(durations),
   };
 
-  return [0, forMs].map((nowMs) => {
-    durations.beginPass(nowMs, true);
-    return decideAsPrimary({ ...database, sync, ...record }, 1, situation)?.record;
-  })[1];
+  return passesMs
+    .map((nowMs) => {
+      durations.beginPass(nowMs, true);
+      return decideAsPrimary({ ...database, sync, ...record }, 1, situation)?.record;
+    })
+    .at(-1);
 }
 
 /** The standby that it begins to name. */
@@ -137,7 +139,7 @@ const failedOver = withPrimary({ ...database, term: 1, primary: 'b', sync: 'a' }
 function withoutFollowers(peers, record, members = 'abc') {
   const all = { a: leading({ standbys: [] }), ...peers };
 
-  return decided('b', all, 3_600_000, [], { record, awaitedPeers: new Set(members) });
+  return decided('b', all, 0, [], { record, awaitedPeers: new Set(members), passesMs: [0, 60_000, 3_600_000] });
 }
 
 test.each([
@@ -177,7 +179,8 @@ const withPages = copy({ lostByPrimary: 'base/5/16384' });
 const yielding = { preferred: 'c', damage: { term: 2, peer: 'c', path: 'base/5/16384' } };
 
 test('PG-22: a primary that has lost pages names the standby that has them, and then moves there', () => {
-  const next = (sync, record, own) => decided(sync, { a: leading({ standbys: ['b', 'c'], ...own }), c: withPages }, 0, [], { record });
+  const next = (sync, record, own) =>
+    decided(sync, { a: leading({ standbys: ['b', 'c'], ...own }), c: withPages }, 0, [], { record });
 
   expect(next('b')).toMatchObject(yielding);
   expect(next('b', yielding)).toMatchObject({ next: 'c' });
@@ -195,7 +198,10 @@ test('PG-22: writes go on if no sound standby can take over', () => {
 });
 
 test('PG-23: a primary stays while its unlogged tables cannot be copied, unless it is damaged', () => {
-  const drained = (state) => ({ ...leading({ standbys: ['b', 'c'], moveProblem: 'no room', ...state }), isLeaving: true });
+  const drained = (state) => ({
+    ...leading({ standbys: ['b', 'c'], moveProblem: 'no room', ...state }),
+    isLeaving: true,
+  });
   const afterShutdown = (record) => decided('c', { a: drained({ role: 'stopped' }), c: withPages }, 0, [], { record });
 
   expect(decided('b', { a: drained() })).toBeUndefined();

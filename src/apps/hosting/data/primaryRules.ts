@@ -181,7 +181,8 @@ function wouldLoseRows(database: Database, { self }: Situation): boolean {
 
 function reasonToMove(set: Replicated, { self, hosts, mayHeal, hasLasted }: Situation): string | undefined {
   const { sync, preferred } = set;
-  if (set.kind === 'database' && isYielding(set) && preferred === sync) return lostPagesText(self.peer, set.damage!.path);
+  if (set.kind === 'database' && isYielding(set) && preferred === sync)
+    return lostPagesText(self.peer, set.damage!.path);
   if (self.isLeaving) return `${self.peer} stops or is drained`;
 
   const standby = hosts.get(sync);

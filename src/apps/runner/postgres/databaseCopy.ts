@@ -187,7 +187,9 @@ export class DatabaseCopy {
   /** PG-22: its transactions get a moment to end. It is copied anew when it next is a standby. */
   #beginYielding({ damage }: Database): void {
     const { path, peer } = damage!;
-    this.#log(`Handing over to ${peer}, because the file ${path} has lost pages here. Check the disk of ${this.#self}.`);
+    this.#log(
+      `Handing over to ${peer}, because the file ${path} has lost pages here. Check the disk of ${this.#self}.`,
+    );
     this.#damage.set(`its file ${path} has lost pages`);
 
     const closeClients = (): void => {

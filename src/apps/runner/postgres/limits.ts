@@ -29,6 +29,8 @@ export const unloggedStallMsMax = 20_000;
 export const unloggedSyncMsMax = 120_000;
 /** After such a failure a primary serves for this long before the next attempt, which stops it again. */
 export const moveRetryMs = 300_000;
+/** The attempts to open its link. A standby that is not ready refuses each one after a second. */
+export const unloggedDialsMax = 5;
 /** The longest line of text in that transfer. */
 export const unloggedLineBytesMax = 4_096;
 /** A standby that exits this often in a row is copied again. */

@@ -49,7 +49,8 @@ export const appDataOperations: readonly Operation[] = [
   operation({
     ...change,
     route: 'POST /app-data/:name/:service/lead',
-    action: 'make {peer} the primary of {name}.{service}[, even if commits are lost{lose-commits}][, without a standby{alone}]',
+    action:
+      'make {peer} the primary of {name}.{service}[, even if commits are lost{lose-commits}][, without a standby{alone}]',
     input: { peer: required('PEER'), 'lose-commits': flag, alone: flag },
     summary: 'Begins to make a peer the primary. With `alone`, the primary stops waiting for a standby',
     run: async ({ data }, input, context) =>

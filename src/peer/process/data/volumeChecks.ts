@@ -29,7 +29,7 @@ export function newFolderWarning(hosts: readonly DataPeerReport[], hasLevel: boo
   const obstacles = hasLevel ? obstaclesOf(hosts) : 'the upgrade of the peers is not complete';
   if (obstacles === undefined) return kernelWarning(hosts);
 
-  const risk = 
+  const risk =
     'After a crash they wait for their server. Going on with a copy loses the last writes, and can damage any database but SQLite.';
   return `Not all peers can mount replicated volumes: ${obstacles}. So new folders may be copied file by file. ${risk}`;
 }

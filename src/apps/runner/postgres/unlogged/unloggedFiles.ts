@@ -64,7 +64,8 @@ function filesIn(root: string, isWanted: (relation: string, names: ReadonlySet<s
       const relation = forkPattern.exec(name)?.[1];
       const path = `base/${database}/${name}`;
 
-      if (relation !== undefined && isWanted(relation, names)) files.push({ path, bytes: lstatSync(join(root, path)).size });
+      if (relation !== undefined && isWanted(relation, names))
+        files.push({ path, bytes: lstatSync(join(root, path)).size });
     }
   }
 

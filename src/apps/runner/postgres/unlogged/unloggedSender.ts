@@ -3,7 +3,7 @@ import { PassThrough, Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import type { Database, DatabaseOrder, DatabaseState } from '../../../hosting/index.ts';
 import { StoreFolder } from '../../data/index.ts';
-import { moveRetryMs, unloggedSyncMsMax } from '../limits.ts';
+import { moveRetryMs, unloggedDialsMax, unloggedSyncMsMax } from '../limits.ts';
 import { openHome } from '../openHome.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
 import { accepted, type Offer, TransferLink } from './transferLink.ts';
@@ -59,8 +59,8 @@ export class UnloggedSender {
   }
 
   async #sendFiles(order: DatabaseOrder, signal: AbortSignal): Promise<void> {
-    const { id, term, lineage, sync } = order.record;
-    const { stores, links } = this.#parts.context;
+    const { lineage, sync } = order.record;
+    const { stores } = this.#parts.context;
     const path = join(new StoreFolder(stores, order.record).own, lineage);
     const files = unloggedFilesIn(path);
     if (files.length === 0) return;
@@ -72,12 +72,21 @@ export class UnloggedSender {
     // A table would keep its rows, and its index in another tablespace would be empty.
     if (hasTablespaces(path)) throw new Error('it has a tablespace');
 
-    const opened = await links.dial(sync, { purpose: 'unlogged', id, term });
-    if (opened === undefined) throw new Error(`${sync} does not take them`);
-
-    const link = new TransferLink(opened, signal);
+    const link = await this.#dial(order.record, signal);
     directory.home.log(`Copying ${files.length} files of unlogged tables to ${sync}.\n`);
     await transfer(link, directory, files, checkpoint).finally(() => link.close());
+  }
+
+  /** The standby may not have read of the move yet. */
+  async #dial({ id, term, sync }: Database, signal: AbortSignal): Promise<TransferLink> {
+    for (let attempts = 0; attempts < unloggedDialsMax; attempts++) {
+      const opened = await this.#parts.context.links.dial(sync, { purpose: 'unlogged', id, term });
+      if (opened !== undefined) return new TransferLink(opened, signal);
+
+      signal.throwIfAborted();
+    }
+
+    throw new Error(`${sync} does not take them`);
   }
 }
 
