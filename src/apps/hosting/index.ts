@@ -95,6 +95,7 @@ export { DataPeer, dataSources, textWithoutFigures } from './data/dataPeer.ts';
 export {
   type AnySet,
   absentVolume,
+  awaitsStandby,
   backupStateOn,
   blockAllCommits,
   type CopyState,
@@ -109,12 +110,14 @@ export {
   type FolderState,
   hasNamedStandby,
   hasOpened,
+  holdsSessions,
   idOfRecord,
   idOfSet,
   isClosing,
   isDataSet,
   isOnlyCopy,
   isReadyWith,
+  isYielding,
   type KeptFiles,
   type MachineData,
   namesOf,
@@ -129,14 +132,16 @@ export {
   type Volume,
   type VolumeState,
   type VolumeUsage,
+  withoutStandby,
   withPrimary,
 } from './data/dataRecords.ts';
 export { chooseFolderBackup, type FolderBackupQuery, isRestoring } from './data/folderRestore.ts';
-export { withFailover } from './data/folderRules.ts';
+export { newestCopyOf, withFailover } from './data/folderRules.ts';
 export { withKeepHistory } from './data/keepList.ts';
 export {
   copiesWanted,
   dataPeersKnownMs,
+  dataReportMs,
   deletedKeptMs,
   drainSessionsMs,
   icuMajorMin,
@@ -146,6 +151,7 @@ export {
   roomBytesMin,
   surveyMs,
   volumesMax,
+  yieldSessionsMs,
 } from './data/limits.ts';
 export {
   cronObstacle,

@@ -138,4 +138,6 @@ export const levelFor = {
   storeEpochs: 16,
   /** The manager notes when the repository has last answered. An older one would leave that time standing. */
   repositoryProbes: 16,
+  /** A planned move keeps unlogged tables. An older standby would refuse their files, and so the move. */
+  unloggedTables: 16,
 } as const;

@@ -1,5 +1,13 @@
-import { type DataOrder, DataPeer, type MachineData, type Replicated, servedKindOf } from '../../apps/hosting/index.ts';
+import {
+  type DataOrder,
+  DataPeer,
+  type MachineData,
+  type Replicated,
+  servedKindOf,
+  type VolumeState,
+} from '../../apps/hosting/index.ts';
 import type { Random } from '../../foundation/base/index.ts';
+import { featureLevel } from '../../foundation/membership/index.ts';
 import type { Universe } from '../../foundation/world/simulated/index.ts';
 import type { Answer, Command } from '../../store/command/index.ts';
 import { RecordClient } from '../../store/records/index.ts';
@@ -16,6 +24,7 @@ export interface DataNetwork {
   readonly machines: readonly DataMachine[];
   /** The share of the messages to and from the store that may take longer than their timeout. */
   readonly slowShare: number;
+  readonly droppedOut: Set<string>;
   startServer(machine: DataMachine): DataServer;
   /** Returns undefined while the store has no majority. */
   execute(command: Command): Answer | undefined;
@@ -60,7 +69,8 @@ export class DataMachine {
       nowMs: () => this.nowMs(),
       wallMs: () => this.nowMs(),
       newId: () => this.random.hex(8),
-      allowsVolumes: () => true,
+      machines: () => new Map(this.#network.machines.map(({ name }) => [name, name])),
+      level: () => featureLevel,
       specs: () => specs,
       report: () => this.#report(server),
       readMembers: (done) => done(this.#members),
@@ -94,6 +104,12 @@ export class DataMachine {
   }
 
   #report(server: DataServer): MachineData {
+    const states = server.report();
+    const [copy] = Object.values<VolumeState>({ ...states.databases, ...states.volumes });
+    const needsCopy = copy?.role === 'copying' || copy?.lineage === '' || copy?.defect !== undefined;
+
+    if (this.isFull || needsCopy) this.#network.droppedOut.add(this.name);
+
     return {
       relay: this.name,
       freeBytes: this.isFull ? 0 : 2 ** 40,
@@ -102,7 +118,7 @@ export class DataMachine {
       hasBackupFolder: false,
       folders: {},
       claims: {},
-      ...server.report(),
+      ...states,
     };
   }
 

@@ -37,6 +37,8 @@ export interface DatabaseOrder {
   /** The end of the log of the primary, and the place from which the local backups need it. */
   readonly position?: number | undefined;
   readonly localPosition?: number | undefined;
+  /** The system has the feature level at which a planned move keeps unlogged tables (PG-23). */
+  readonly movesUnloggedTables?: boolean;
 }
 
 export interface VolumeOrder extends Omit<FolderOrder, 'record'> {

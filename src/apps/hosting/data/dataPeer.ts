@@ -1,3 +1,4 @@
+import { levelFor } from '../../../foundation/base/index.ts';
 import {
   folderBackupsOf,
   type LoopAction,
@@ -20,12 +21,14 @@ import {
   isDataSet,
   type MachineData,
   noPeer,
+  type Replicated,
   servedKindOf,
   withoutFigures,
 } from './dataRecords.ts';
 import { decide, newRecord } from './decisions.ts';
 import { possibleLossOf } from './folderRules.ts';
 import {
+  awaitingMachinesMin,
   blindMsMax,
   busyDataTickMs,
   dataReportMs,
@@ -41,8 +44,10 @@ import { type DataHost, type DataMember, isStaying, type Note, type Situation, t
 export interface DataPeerHost extends LoopControlHost {
   newId(): string;
   readMembers(done: (members: readonly DataMember[]) => void): void;
-  /** Whether the system has the feature level for them. */
-  allowsVolumes(): boolean;
+  /** By peer: its machine. That includes absent peers, until they are removed. */
+  machines(): ReadonlyMap<string, string>;
+  /** The feature level of the system. */
+  level(): number;
   specs(): readonly DataSpec[];
   /** Passes the desired state to the runner. `isNeeded`: the runner must start if it does not run. */
   follow(order: DataOrder, isNeeded: boolean): void;
@@ -121,11 +126,20 @@ export class DataPeer {
     return this.#hosts.size;
   }
 
+  /** PG-21: whether commits wait for a standby that can catch up. */
+  get requiresStandby(): boolean {
+    const machineCount = new Set(this.#host.machines().values()).size;
+
+    return this.#control.settings.standby === 'required' && machineCount >= awaitingMachinesMin;
+  }
+
   get #isBusy(): boolean {
+    const isOpening = (set: Replicated): boolean =>
+      set.sync === noPeer && !set.isAlone && !set.isWaiting && !set.isStalled;
     const isChanging = (set: AnySet): boolean =>
       set.kind === 'folder'
         ? set.openFor === '' && [...this.#hosts.values()].some(({ claims }) => set.name in claims)
-        : set.isMoving || set.next !== noPeer || (set.sync === noPeer && !set.isAlone && !set.isWaiting);
+        : set.isMoving || set.next !== noPeer || isOpening(set);
     const isWaking = (set: AnySet): boolean => set.kind === 'database' && set.sleep?.phase === 'waking';
     const isHeld = (set: AnySet): boolean => set.kind !== 'folder' && set.hold !== undefined;
 
@@ -229,7 +243,9 @@ export class DataPeer {
       const bytes = record.sleep?.bytes ?? state?.figures.bytes ?? 0;
       const failure = state?.role === 'failed' ? state.problem : undefined;
       const log = { savedSegment, position: state?.figures.position, localPosition: localPositionOf(record, archiver) };
-      return [{ record, version, spec, primaryTimeline, ...log, failure, bytes, isFull: state?.isFull ?? false }];
+      const isFull = state?.isFull ?? false;
+      const movesUnloggedTables = this.#host.level() >= levelFor.unloggedTables;
+      return [{ record, version, spec, primaryTimeline, ...log, failure, bytes, isFull, movesUnloggedTables }];
     });
     return {
       self: this.#host.name,
@@ -279,9 +295,11 @@ export class DataPeer {
     this.#passes++;
     let upkeepCount = this.sets.filter((set) => specOf(set, specs)?.isIdle && !isStopped(set)).length;
     const siblingsOf = siblingsIn(this.sets.filter((set) => specOf(set, specs) !== undefined));
+    const awaitedPeers = this.requiresStandby ? new Set(this.#host.machines().keys()) : undefined;
     const situationFor = (scope: string, name: string): Situation => ({
       self,
       hosts,
+      awaitedPeers,
       siblings: siblingsOf(name),
       upkeepCount,
       wallMs: this.#host.wallMs(),
@@ -315,7 +333,7 @@ export class DataPeer {
             : 0;
       if (!situation.hasLasted('missing', true, waitMs)) return [];
 
-      const record = newRecord(spec, this.#host.allowsVolumes(), situation);
+      const record = newRecord(spec, this.#host.level() >= levelFor.volumes, situation);
       return record === undefined ? [] : [{ record, version: 0 }];
     });
 

@@ -31,6 +31,10 @@ export interface SynchronousSet extends DataSet {
   readonly lastWhole?: string | undefined;
   /** Commits wait for no standby (PG-5). */
   readonly isAlone: boolean;
+  /** No standby follows, and the primary may not go on alone (PG-21). */
+  readonly isStalled?: true | undefined;
+  /** The last lineage that had a named standby in an earlier term. Its first copies are complete. */
+  readonly mirroredLineage?: string | undefined;
   /** Names one history. A restore or a forced failover begins a new one, and the other copies are made again. */
   readonly lineage: string;
   /** Until the primary has the lineage: `new`, or the lineage that it continues. Otherwise empty. */
@@ -81,6 +85,8 @@ export interface Database extends SynchronousSet {
   /** The extensions of its application file that were created. Each copy needs their libraries. */
   readonly extensions?: readonly string[];
   readonly restore?: Restore;
+  /** The last term whose primary had lost pages, with their file, and the standby that had them (PG-22). */
+  readonly damage?: { readonly term: number; readonly path: string; readonly peer: string } | undefined;
   /** The ids of the other databases from whose backups it was restored, the last one first. */
   readonly ancestors?: readonly string[];
   /** Its servers are stopped or starting on purpose, so their silence is no failure. `bytes`: its last size. */
@@ -162,7 +168,7 @@ export interface Folder extends DataSet {
   readonly isNew: boolean;
   /** The claim of the instance that may write (KEEP-1); empty: none. */
   readonly openFor: string;
-  /** The other copies that keep up. Only these may take over after a crash (KEEP-3). */
+  /** The other copies that keep up. An operator loses least with these after a crash (KEEP-3). */
   readonly current: readonly string[];
   /** The last term whose primary may have lacked writes of the one before (KEEP-8). */
   readonly failoverTerm?: number;
@@ -224,8 +230,13 @@ export interface DatabaseState extends CopyState {
   readonly extensionProblem?: string;
   /** On a primary: something in the database that puts its data at risk, and that only its application can change. */
   readonly risk?: string | undefined;
+  /** On a primary in a planned move: its unlogged tables are on their way. Or why that has failed a moment ago (PG-23). */
+  readonly isSending?: true;
+  readonly moveProblem?: string;
   /** On a standby: a file with pages that the primary has lost. */
   readonly lostByPrimary?: string;
+  /** On a standby: it may have lost pages itself. */
+  readonly isSuspect?: true;
   /** `major` and `owner`: the version and the database of the backup. */
   readonly restored?: RestoreOutcome & { readonly lineage: string; readonly major?: number; readonly owner?: string };
   /** On the archiver: the commits before the running restore are on their way to the backups. */
@@ -450,6 +461,16 @@ export function isClosing({ restore }: Database): boolean {
   return restore?.isClosing === true && restore.outcome === undefined;
 }
 
+/** PG-22: whether a damaged primary is handing over to the standby that has its lost pages. */
+export function isYielding(set: Replicated): boolean {
+  return set.kind === 'database' && set.damage?.term === set.term && set.damage.peer === set.preferred;
+}
+
+/** Whether the sessions of clients wait for the next primary. */
+export function holdsSessions(database: Database): boolean {
+  return database.isMoving || isYielding(database);
+}
+
 export function hasNamedStandby({ sync }: Database): boolean {
   return sync !== noPeer;
 }
@@ -484,7 +505,21 @@ export function withPrimary<T extends Replicated>(set: T, primary: string): T {
     term,
     primary,
     lastWhole: set.primary,
+    isStalled: undefined,
+    mirroredLineage: set.sync === noPeer ? set.mirroredLineage : set.lineage,
   };
+}
+
+/** PG-3: returns the record with which commits wait for no standby. The named one loses its right to take over. */
+export function withoutStandby<T extends Replicated>(set: T): T {
+  const lastWhole = set.sync === noPeer ? set.lastWhole : set.sync;
+
+  return { ...set, sync: noPeer, next: noPeer, isAlone: true, isStalled: undefined, lastWhole };
+}
+
+/** PG-21: whether commits wait until a standby catches up. `own`: the state of the primary. */
+export function awaitsStandby({ isStalled, isAlone, sync }: Replicated, own: CopyState | undefined): boolean {
+  return isStalled === true && !isAlone && own?.role === 'primary' && !own.standbys.includes(sync);
 }
 
 /** Returns the other peer that has all acknowledged commits; `noPeer` if there is none. */

@@ -30,6 +30,9 @@ export const primaryDownMs = 5_000;
 /** A planned move waits this long for open transactions, and is given up after the second time. */
 export const drainSessionsMs = 10_000;
 export const moveMsMax = 30_000;
+/** A damaged primary waits this long for them. If its move fails, it serves for the second time before the next attempt. */
+export const yieldSessionsMs = 500;
+export const yieldRetryMs = 120_000;
 /** Another standby is named after the named one was silent for this long. */
 export const standbySilentMs = 1_000;
 /** A standby replaces the named one after it was better for this long. Its round trip must be below this share. */
@@ -40,6 +43,10 @@ export const aloneAfterMs = 5_000;
 export const firstStandbyMsMax = 30_000;
 /** The same for a volume that has lost its named standby. Its flushes have waited 4 s by then, and may wait 10 s. */
 export const volumeAloneAfterMs = 2_000;
+/** From this many machines on, commits wait for a standby. With fewer, the loss of one machine would stop them. */
+export const awaitingMachinesMin = 3;
+/** A standby with less free space stops following, or is about to. Waiting for it would also stop the deletions that help. */
+export const standbyRoomBytesMin = 384 * 1024 * 1024;
 /** A copy whose peer is absent, or that fails, is replaced after this time. */
 export const replaceCopyMs = 60_000;
 /** A peer gets a copy only if this much space remains. Below it a primary moves to a standby with twice as much. */
@@ -58,8 +65,10 @@ export const restorerAbsentMs = 5_000;
 /** The number of databases that a record remembers as the sources of its restores. */
 export const ancestorsMax = 8;
 
-/** The folder of an absent peer continues from a copy after this time, if an instance waits for it. */
+/** The conversion of a folder fails after its peer was absent for this long. */
 export const holderAbsentMs = 10_000;
+/** An instance waits this long for a copied folder to come from a running peer. Then it goes to that peer. */
+export const folderPatienceMs = 20_000;
 /** A copy of a folder in use is outdated after it was disconnected for this long. */
 export const outdatedCopyMs = 5_000;
 /** From this version on, a database of PostgreSQL can sort with ICU, and records its version. */

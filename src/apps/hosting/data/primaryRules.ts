@@ -1,14 +1,17 @@
 import { localArchiversOf } from '../points/localBackups.ts';
 import { canHoldVolumes, canRun, placeCopies } from './copyPlacement.ts';
-import { hasDefect } from './damageRules.ts';
+import { hasDefect, lostPagesText, yieldToSoundStandby } from './damageRules.ts';
 import {
+  awaitsStandby,
   type CopyState,
   copyOn,
   type Database,
   hasOpened,
+  isYielding,
   noPeer,
   type Replicated,
   type Volume,
+  withoutStandby,
   withPrimary,
 } from './dataRecords.ts';
 import { claimantOf } from './folderRules.ts';
@@ -26,7 +29,7 @@ import {
 import { bestForBackups } from './restoreRules.ts';
 import { sharedStandbyOf } from './siblings.ts';
 import { isStaying, type Situation, type Step } from './situation.ts';
-import { bestStandby } from './standbyChoice.ts';
+import { bestStandby, mustAwaitStandby } from './standbyChoice.ts';
 
 /** A database or a volume, as its running primary sees it. */
 interface Primary {
@@ -53,6 +56,7 @@ export function decideAsPrimary(set: Replicated, version: number, situation: Sit
   // Commits wait for the naming of a standby, and a move needs a named one. So that comes first.
   const naming = set.next === noPeer ? replaceStandby(primary) : confirmStandby(primary, version);
   return (
+    (set.kind === 'database' ? yieldToSoundStandby(set, followers, situation) : undefined) ??
     naming ??
     beginMove(primary) ??
     noteExtensions(primary) ??
@@ -75,7 +79,10 @@ function confirmFiles(set: Replicated): Step<Replicated> {
  */
 function isFollowing(peer: string, set: Replicated, own: CopyState, situation: Situation): boolean {
   const state = copyOn(situation.hosts.get(peer), set);
-  if (state?.lineage !== set.lineage || !isStaying(peer, situation) || !own.standbys.includes(peer)) return false;
+  if (state?.lineage !== set.lineage || !own.standbys.includes(peer)) return false;
+  // A drained peer may run for days, and is better than commits that wait.
+  if (!isStaying(peer, situation) && !awaitsStandby(set, own)) return false;
+
   return state.role === 'standby' && state.timeline === own.timeline && !hasDefect(peer, set, situation);
 }
 
@@ -83,10 +90,10 @@ function isFollowing(peer: string, set: Replicated, own: CopyState, situation: S
 function confirmStandby({ set, own, situation }: Primary, version: number): Step<Replicated> | undefined {
   const { next, sync, isAlone } = set;
   // A standby that stops may exit before it learns of its role. If all peers stop, the last writes need the named one.
-  if (situation.hosts.get(next)?.isLeaving) return { record: { ...set, next: noPeer } };
+  if (situation.hosts.get(next)?.isLeaving && !awaitsStandby(set, own)) return { record: { ...set, next: noPeer } };
 
   if (own.confirmed === version) {
-    const record = { ...set, sync: next, next: noPeer, isAlone: false, lastWhole: undefined };
+    const record = { ...set, sync: next, next: noPeer, isAlone: false, isStalled: undefined, lastWhole: undefined };
     if (sync === noPeer && !isAlone) return { record };
     const cause = own.standbys.includes(sync) ? `it replaces ${sync}` : `${sync} does not answer any more`;
     return { record, note: { change: 'standby', peer: next, reason: isAlone ? 'it has caught up' : cause } };
@@ -95,14 +102,14 @@ function confirmStandby({ set, own, situation }: Primary, version: number): Step
   return isSilent ? { record: { ...set, next: noPeer } } : undefined;
 }
 
-/** Begins to name a standby if none is named or the named one is lost. Without any, the primary goes on alone. */
+/** Begins to name a standby if none is named or the named one is lost. Without any, commits wait or go on alone. */
 function replaceStandby({ set, own, followers, situation }: Primary): Step<Replicated> | undefined {
   const { sync, preferred } = set;
   const { hosts, hasLasted } = situation;
   const isSilent = hasLasted(`silent ${sync}`, !own.standbys.includes(sync), standbySilentMs);
   const isLost = sync === noPeer || isSilent || hosts.get(sync)?.isLeaving === true || hasDefect(sync, set, situation);
   if (followers.includes(preferred) && sync !== preferred) return { record: { ...set, next: preferred } };
-  if (!isLost) return undefined;
+  if (!isLost) return withStall(set, false);
 
   const next = bestStandby(
     followers.filter((peer) => peer !== sync),
@@ -120,7 +127,7 @@ function replaceStandby({ set, own, followers, situation }: Primary): Step<Repli
 function goOnAlone(set: Replicated, { standbys }: CopyState, situation: Situation): Step<Replicated> | undefined {
   const { primary, copies } = set;
   const { self, hosts, hasLasted } = situation;
-  if (set.isAlone || self.isLeaving) return undefined;
+  if (set.isAlone) return undefined;
 
   // A copy of an existing database may take hours, so only a new database waits for one.
   const isNew = !hasOpened(set);
@@ -133,9 +140,14 @@ function goOnAlone(set: Replicated, { standbys }: CopyState, situation: Situatio
   const isLate = hasLasted('no standby', true, hasLostStandby ? volumeAloneAfterMs : usualMs);
   if (!isLate && copies.some(isComing)) return undefined;
 
-  const note = { change: 'alone', peer: primary, reason: 'no standby follows it' } as const;
-  const lastWhole = set.sync === noPeer ? set.lastWhole : set.sync;
-  return { record: { ...set, sync: noPeer, isAlone: true, lastWhole }, note };
+  if (mustAwaitStandby(set, situation)) return withStall(set, !standbys.includes(set.sync));
+  if (self.isLeaving) return undefined;
+
+  return { record: withoutStandby(set), note: { change: 'alone', peer: primary, reason: 'no standby follows it' } };
+}
+
+function withStall(set: Replicated, isStalled: boolean): Step<Replicated> | undefined {
+  return isStalled === Boolean(set.isStalled) ? undefined : { record: { ...set, isStalled: isStalled || undefined } };
 }
 
 /** Begins to name a standby that is nearer, in another failure domain, or that of a sibling. The first one is named for being ready first. */
@@ -153,7 +165,7 @@ function beginMove({ set, followers, situation }: Primary): Step<Replicated> | u
   const { sync, next, preferred } = set;
   if (situation.hasLasted('preferred', preferred !== noPeer, moveMsMax))
     return { record: { ...set, preferred: noPeer } };
-  if (set.kind === 'volume' && mustStay(set, situation)) return undefined;
+  if (set.kind === 'volume' ? mustStay(set, situation) : wouldLoseRows(set, situation)) return undefined;
 
   const isDue = next === noPeer && followers.includes(sync) && reasonToMove(set, situation) !== undefined;
   return isDue ? { record: { ...set, isMoving: true } } : undefined;
@@ -164,8 +176,15 @@ function mustStay({ name, former }: Volume, { self }: Situation): boolean {
   return former !== undefined || (self.isLeaving && self.claims[name] !== undefined);
 }
 
+/** PG-23: its unlogged tables have not reached the standby. Only damage is a reason to go without them. */
+function wouldLoseRows(database: Database, { self }: Situation): boolean {
+  return self.databases[database.id]?.moveProblem !== undefined && !isYielding(database);
+}
+
 function reasonToMove(set: Replicated, { self, hosts, mayHeal, hasLasted }: Situation): string | undefined {
   const { sync, preferred } = set;
+  if (set.kind === 'database' && isYielding(set) && preferred === sync)
+    return lostPagesText(self.peer, set.damage!.path);
   if (self.isLeaving) return `${self.peer} stops or is drained`;
 
   const standby = hosts.get(sync);
@@ -192,7 +211,7 @@ function finishMove(set: Replicated, own: CopyState, situation: Situation): Step
   const reason = reasonToMove(set, situation);
   const isReady = isStaying(sync, situation) && copyOn(situation.hosts.get(sync), set)?.role === 'standby';
   // A volume cannot be unmounted while its flushes wait for a standby that is cut off.
-  const isBlocked = set.kind === 'volume' && !own.standbys.includes(sync);
+  const isBlocked = set.kind === 'volume' ? !own.standbys.includes(sync) : wouldLoseRows(set, situation);
   if (reason === undefined || !isReady || isBlocked || hasDefect(sync, set, situation))
     return { record: { ...set, isMoving: false } };
   if (own.role !== 'stopped') return undefined;

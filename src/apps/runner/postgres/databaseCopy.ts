@@ -12,10 +12,13 @@ import {
   type DataOrder,
   drainSessionsMs,
   hasNamedStandby,
+  holdsSessions,
   isClosing,
   isResting,
+  isYielding,
   namesOf,
   RestoreFence,
+  yieldSessionsMs,
 } from '../../hosting/index.ts';
 import {
   Alarm,
@@ -60,6 +63,8 @@ import { PostgresServer } from './postgresServer.ts';
 import { PrimaryControl } from './primaryControl.ts';
 import { Restorer } from './restore/restorer.ts';
 import { type Settings, standbyNameOf, synchronousNames } from './settings.ts';
+import { UnloggedReceiver } from './unlogged/unloggedReceiver.ts';
+import { UnloggedSender } from './unlogged/unloggedSender.ts';
 
 /** The messages by which a standby says that it can never follow its primary. */
 const divergedPattern =
@@ -80,6 +85,8 @@ export class DatabaseCopy {
   readonly #hold: DatabaseHold;
   readonly #damage: DamageNote;
   readonly #lostPages: LostPages;
+  readonly #sender: UnloggedSender;
+  readonly #receiver = new UnloggedReceiver();
   /** Only for a database with an image. */
   readonly #upkeep: ImageUpkeep | undefined;
   readonly #fence = new RestoreFence();
@@ -118,6 +125,7 @@ export class DatabaseCopy {
     this.#hold = new DatabaseHold(parts);
     this.#damage = new DamageNote(this.#folder.base);
     this.#lostPages = new LostPages(parts);
+    this.#sender = new UnloggedSender(parts);
     this.#upkeep = order.record.hasImage && new ImageUpkeep();
 
     // The server of an earlier runner may still use the files.
@@ -127,6 +135,7 @@ export class DatabaseCopy {
   get state(): DatabaseState {
     const { record } = this.#order;
     const lostByPrimary = this.#lostPages.lossOfPrimary(record.term);
+    const isSuspect = this.#lostPages.hasSuspects || this.#damage.reason !== undefined;
 
     return {
       ...reportOf(this.#phase, record),
@@ -138,6 +147,8 @@ export class DatabaseCopy {
         this.#phase.kind === 'primary' &&
         this.#clientCount === 0 && { hasNoClients: true }),
       ...(lostByPrimary && { lostByPrimary }),
+      ...(isSuspect && { isSuspect }),
+      ...this.#sender.stateIn(record.term),
       ...(this.#closedMs !== undefined && { closedMs: this.#closedMs }),
       ...(record.hold && { hold: this.#hold.stateFor(this.#ledRecord) }),
       ...(this.#restorer.outcome && { restored: this.#restorer.outcome }),
@@ -156,6 +167,9 @@ export class DatabaseCopy {
 
     this.#restorer.follow(record.restore?.peer === this.#self && spec ? order : undefined);
     this.#followClosing(record);
+    if (isYielding(record) && !isYielding(before.record) && record.primary === this.#self) this.#beginYielding(record);
+    this.#sender.follow(record);
+    this.#receiver.follow(record);
     this.#fence.follow(order);
     if (this.#fence.isClosed) this.#closeClients();
     this.#hold.follow(this.#ledRecord, this.#clients);
@@ -168,6 +182,20 @@ export class DatabaseCopy {
     const phase = this.#phase;
 
     return phase.kind === 'primary' && phase.term === record.term && phase.control.state.isOpen ? record : undefined;
+  }
+
+  /** PG-22: its transactions get a moment to end. It is copied anew when it next is a standby. */
+  #beginYielding({ damage }: Database): void {
+    const { path, peer } = damage!;
+    this.#log(
+      `Handing over to ${peer}, because the file ${path} has lost pages here. Check the disk of ${this.#self}.`,
+    );
+    this.#damage.set(`its file ${path} has lost pages`);
+
+    const closeClients = (): void => {
+      if (isYielding(this.#order.record)) this.#closeClients();
+    };
+    setTimeout(closeClients, yieldSessionsMs).unref();
   }
 
   #followClosing(record: Database): void {
@@ -200,7 +228,7 @@ export class DatabaseCopy {
     if (phase.kind !== 'primary' || phase.term !== term || record.term !== term) return undefined;
 
     // PG-6: standbys connect before clients, because their confirmation opens the database.
-    const acceptsClients = phase.control.state.isOpen && !record.isMoving && !this.#isCutOff(phase.control);
+    const acceptsClients = phase.control.state.isOpen && !holdsSessions(record) && !this.#isCutOff(phase.control);
     const isClosed = this.#isFallingAsleep || isClosing(record) || this.#fence.isClosed;
     if (purpose === 'client' && (!acceptsClients || isClosed)) return undefined;
 
@@ -220,8 +248,18 @@ export class DatabaseCopy {
   }
 
   acceptorOf(request: LinkRequest): ((link: Duplex) => void) | undefined {
+    if (request.purpose === 'unlogged') return this.#acceptorOfUnlogged(request);
+
     const server = this.connect(request);
     return server && ((link) => joinStreams(link, server));
+  }
+
+  #acceptorOfUnlogged({ term }: LinkRequest): ((link: Duplex) => void) | undefined {
+    const { record } = this.#order;
+    const phase = this.#phase;
+    const isHeir = record.isMoving && record.term === term && record.sync === this.#self;
+
+    return isHeir && phase.kind === 'standby' ? (link) => this.#receiver.accept(link, phase.run, term) : undefined;
   }
 
   #cancelWork(): void {
@@ -270,6 +308,9 @@ export class DatabaseCopy {
     if (spec === undefined || this.#isDrained || this.#mayRest(order)) {
       this.#isFallingAsleep = isResting(order);
       await this.#endServer('stop').finally(() => (this.#isFallingAsleep = false));
+      if (this.#mustSendUnlogged(order)) await this.#sender.send(order, signal);
+
+      signal.throwIfAborted();
       this.#enter({ kind: 'stopped' });
       return dataRetryMsMax;
     }
@@ -288,14 +329,21 @@ export class DatabaseCopy {
 
     switch (phase.kind) {
       case 'standby':
-        return isPrimary ? this.#beginPromotion(phase, record) : this.#standBy(phase);
+        return isPrimary ? this.#beginPromotion(phase, record, signal) : this.#standBy(phase);
       case 'promoting':
-        return this.#promote(phase, record);
+        return this.#promote(phase, record, signal);
       case 'primary':
         return this.#lead(phase, order);
       default:
         return this.#start(order, signal);
     }
+  }
+
+  /** PG-23: the role `stopped` lets the standby take over, so the unlogged tables go first. */
+  #mustSendUnlogged({ spec, movesUnloggedTables = false }: DatabaseOrder): boolean {
+    const isMoving = this.#movingSinceMs !== undefined && this.#order.record.isMoving;
+
+    return movesUnloggedTables && spec !== undefined && isMoving && this.#phase.kind !== 'stopped';
   }
 
   /** A standby stops after its primary, so that it has the whole log, and either can follow the other. */
@@ -338,6 +386,7 @@ export class DatabaseCopy {
     if (this.#copyReason !== undefined || !hasDirectory(home.folder.own, lineage))
       await this.#makeDirectory(home, order, signal);
     await home.folder.prepare(home.uid);
+    await this.#receiver.reset({ home, lineage }, signal);
     if (isPrimary) await this.#promotion.takeNew(record);
     else this.#checkRoom();
 
@@ -391,7 +440,9 @@ export class DatabaseCopy {
       await this.#parts.gate.whenReachable(signal);
       this.#log(`Copying the database from ${primary}, because ${reason}.`);
 
-      await copyDirectory(home, { lineage, bytes, hasFollowed: this.#followedTerm === record.term }, signal);
+      // PG-22: a copy with pages that the primary has lost stays for its day.
+      const hasFollowed = this.#followedTerm === record.term && !this.#lostPages.lossOfPrimary(record.term);
+      await copyDirectory(home, { lineage, bytes, hasFollowed }, signal);
       this.#damage.clear();
     } else if (origin === 'new') {
       this.#log('Creating the database, because it is new.');
@@ -446,22 +497,27 @@ export class DatabaseCopy {
     const isFollowing = !signal.aborted && this.#phase.run === run && this.#order.record.primary !== this.#self;
 
     if (path !== undefined && isFollowing) this.#damage.set(`its file ${path} has lost pages`);
+    if (this.#lostPages.lossOfPrimary(this.#order.record.term)) this.#parts.context.changed();
   }
 
   /** The phase changes before the request. If its reply is lost, the server must still count as one that has led. */
-  #beginPromotion({ run }: PhaseOf<'standby'>, { term }: Database): number {
+  async #beginPromotion({ run }: PhaseOf<'standby'>, { term }: Database, signal: AbortSignal): Promise<number> {
     this.#log(`Promoting this copy, because it is the primary of term ${term}.`);
     this.#enter({ kind: 'promoting', run, term });
+    await this.#receiver.install(run, term, signal);
     return noPause;
   }
 
-  async #promote({ run, term }: PhaseOf<'promoting'>, record: Database): Promise<number> {
+  async #promote({ run, term }: PhaseOf<'promoting'>, record: Database, signal: AbortSignal): Promise<number> {
     assert(record.primary === this.#self && record.term === term, 'PG-2: only the primary of the record is promoted');
 
     const query = 'select case when pg_is_in_recovery() then pg_promote(false) end as "isPromoting"';
     const [row] = (await run.server.query<{ isPromoting: boolean | null }>(query)) ?? [];
     const hasLeftRecovery = row?.isPromoting === null;
-    if (!hasLeftRecovery || (await this.#upkeep?.takeOver(run.server)) === false) return busyServerPollMs;
+    if (!hasLeftRecovery) return busyServerPollMs;
+
+    await this.#receiver.finish(run, signal);
+    if ((await this.#upkeep?.takeOver(run.server)) === false) return busyServerPollMs;
 
     // The note follows the promotion. After a crash between the two, the copy is promoted again, which loses nothing.
     await this.#promotion.note(record);

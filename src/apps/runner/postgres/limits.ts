@@ -23,6 +23,16 @@ export const orderAgeMsMax = 10_000;
 export const databaseSizeMs = 10_000;
 /** The time for a clean shutdown of PostgreSQL. */
 export const shutdownMsMax = 20_000;
+/** The transfer of unlogged tables fails after this long without progress. The standby has that time for the log, too. */
+export const unloggedStallMsMax = 20_000;
+/** A standby has this much more time to write all of their files to its disk. */
+export const unloggedSyncMsMax = 120_000;
+/** After such a failure a primary serves for this long before the next attempt, which stops it again. */
+export const moveRetryMs = 300_000;
+/** The attempts to open its link. A standby that is not ready refuses each one after a second. */
+export const unloggedDialsMax = 5;
+/** The longest line of text in that transfer. */
+export const unloggedLineBytesMax = 4_096;
 /** A standby that exits this often in a row is copied again. */
 export const standbyExitsMax = 3;
 /** The files from before a restore or a forced failover stay for this long. */
@@ -81,6 +91,8 @@ export const systemSettingsBytesMax = 256 * 1024;
 /** How often a standby compares the sizes of its files with those of the primary, and how soon it confirms a finding. */
 export const pageCheckMs = 60_000;
 export const pageRecheckMs = 10_000;
+/** The same for a finding about the primary, whose writes may overwrite the good pages meanwhile. */
+export const primaryRecheckMs = 2_000;
 /** The pages that it reads meanwhile, of each file and of all. */
 export const sampledPagesPerFile = 16;
 export const sampledPagesMax = 2_000;

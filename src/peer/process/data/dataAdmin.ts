@@ -40,7 +40,7 @@ import { beginRestore, type DatabaseRestoreRequest } from './databaseRestore.ts'
 import { type DataSnapshot, dataReports, isUsed } from './dataReports.ts';
 import { beginFolderRestore, type FolderRestoreRequest } from './folderRestore.ts';
 import { imageProblem, optionsProblem } from './postgresCheck.ts';
-import { promoted } from './promotion.ts';
+import { leftAlone, promoted } from './promotion.ts';
 import { claimProblemOf, isBegunBy, type Requester, restoreOriginOf } from './requester.ts';
 import { converting, keepLimitWarnings, newFolderWarning, volumeLevelProblem } from './volumeChecks.ts';
 
@@ -49,6 +49,7 @@ export interface DataAdminHost {
   readonly repository: SystemRepository;
   members(): Promise<readonly string[]>;
   backupFolder(): Promise<string | undefined>;
+  requiresStandby(): boolean;
   /** Makes this peer read the records at once. */
   changed(): void;
   /** An operator has replaced a primary that was down. */
@@ -90,6 +91,13 @@ export class DataAdmin {
   async onlyOn(peer: string): Promise<readonly string[]> {
     const { sets = [], hosts } = (await this.#read()) ?? {};
     return sets.filter((set) => isOnlyCopy(set, peer, (other) => hosts!.has(other))).map(({ name }) => name);
+  }
+
+  /** KEEP-3: whether a peer is still the primary of a copied folder, which would wait for it. */
+  async holdsFolder(peer: string): Promise<boolean> {
+    const { sets = [] } = (await this.#read()) ?? {};
+
+    return sets.some((set) => set.kind === 'folder' && set.primary === peer && !set.isNew);
   }
 
   /** Fails if the peers cannot run the data of a plan. Returns a warning if some cannot; empty if all can. */
@@ -215,6 +223,11 @@ export class DataAdmin {
     const isFailover = led.ok && led.value.term !== termBefore;
     if (isFailover && (led.value.kind === 'folder' || led.value.origin === '')) this.#host.onFailover(led.value);
     return led;
+  }
+
+  /** Lets a primary whose writes wait go on without a standby, until one follows again. */
+  leadAlone(name: string, peer: string): Promise<Result<AnySet, string>> {
+    return this.#change(name, (set, { hosts }) => leftAlone(set, peer, hosts));
   }
 
   /** Begins to restore a database. It serves until the restored copy is ready. */
@@ -347,6 +360,7 @@ export class DataAdmin {
       ),
       specs: [...apps.value.values()].flatMap(dataSpecsOf),
       backupFolder,
+      requiresStandby: this.#host.requiresStandby(),
     };
   }
 }

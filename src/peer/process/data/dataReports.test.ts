@@ -35,3 +35,29 @@ test.each([
   const [report] = dataReports({ sets: [volume], hosts, specs: [{ kind: 'folder', name: 'shop.db' }] });
   expect(report.problem).toMatch(problem);
 });
+
+test('PG-21: writes that wait are an outage, with the command and the setting that end it', () => {
+  const roles = { primary: 'a', copies: ['a', 'b', 'c'], sync: 'b', isStalled: true };
+  const database = { kind: 'database', id: '1', name: 'shop.db', ...roles };
+  const own = { role: 'primary', isOpen: true, standbys: [], figures: { bytes: 0 } };
+  const hosts = new Map([['a', { peer: 'a', majors: [], databases: { 1: own }, folders: {} }]]);
+
+  expect(dataReports({ sets: [database], hosts, specs: [database] })).toMatchObject([
+    { state: 'unavailable', problem: expect.stringMatching(/promote shop.db a --alone, or set guardrails.standby/) },
+  ]);
+});
+
+test.each([
+  [{}, /^it waits for a, .* --lose-commits. The newest copy is on c$/],
+  [{ a: { term: 1, hasData: false, settled: [], figures: { lag: {} } } }, /^a has lost its files.* is on c$/],
+])('KEEP-3: a copied folder without its files names the command and the newest copy (%#)', (ofPrimary, problem) => {
+  const roles = { term: 1, primary: 'a', copies: ['a', 'b', 'c'], current: ['b', 'c'] };
+  const folder = { kind: 'folder', id: '1', name: 'shop.web', ...roles };
+  const copyAt = (version) => ({ hasData: true, figures: { version } });
+  const states = Object.entries({ ...ofPrimary, b: copyAt(1), c: copyAt(2) });
+  const hosts = new Map(states.map(([peer, state]) => [peer, { peer, databases: {}, folders: { 1: state } }]));
+
+  expect(dataReports({ sets: [folder], hosts, specs: [folder] })).toMatchObject([
+    { state: 'unavailable', problem: expect.stringMatching(problem) },
+  ]);
+});

@@ -1,5 +1,6 @@
 import {
   type AnySet,
+  awaitsStandby,
   backupStateOn,
   canHoldVolumes,
   canRun,
@@ -12,6 +13,8 @@ import {
   type FolderRestore,
   hasOpened,
   hasRoomForCopy,
+  isRestoring,
+  newestCopyOf,
   noPeer,
   partsOfDataName,
   type Replicated,
@@ -29,6 +32,7 @@ export interface DataSnapshot {
   readonly specs: readonly DataSpec[];
   /** The backup folder of the policy, if it has one. */
   readonly backupFolder: string | undefined;
+  readonly requiresStandby?: boolean;
 }
 
 type Details = Omit<DataReport, 'app' | 'service' | 'kind' | 'primary' | 'term'>;
@@ -48,6 +52,7 @@ export function dataReports(snapshot: DataSnapshot): readonly DataReport[] {
       primary,
       term,
       spareCopies: spareCopiesOf(set, details.bytes, snapshot),
+      ...(snapshot.requiresStandby && set.kind !== 'folder' && { requiresStandby: true }),
       ...details,
       ...lastBackupOf(set, details, snapshot),
       ...unused,
@@ -114,6 +119,7 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
     outage,
     lostPages && `its primary has lost pages of the file ${lostPages.path}`,
     own?.isFull && `the disk of ${primary} is nearly full, so it accepts only reads`,
+    own?.moveProblem && `it cannot move, because its unlogged tables cannot be copied: ${own.moveProblem}`,
     own?.isCrowded && 'all its connections are in use',
     own?.extensionProblem,
     own?.risk,
@@ -268,8 +274,16 @@ function outageOf(set: Replicated, hosts: DataSnapshot['hosts']): string {
     return sync === '' || hosts.get(sync)?.volumes?.[set.id]?.lacksData
       ? waitingText(name, primary, set.kind === 'volume' ? 'writes' : 'commits') + bestCopyText(set, hosts)
       : `${primary} does not answer`;
+  if (awaitsStandby(set, own)) return stalledText(set);
   if (own?.role === 'primary' && own.term === term) return own.isOpen ? '' : 'it waits for a standby';
   return own?.problem ? `it fails on ${primary}: ${own.problem}` : `it starts on ${primary}`;
+}
+
+function stalledText({ name, primary, copies }: Replicated): string {
+  const standbys = copies.filter((peer) => peer !== primary).join(' or ');
+  const ways = `run selfman apps promote ${name} ${primary} --alone, or set guardrails.standby: optional in the policy`;
+
+  return `its writes wait for the standby on ${standbys}. To accept writes that only ${primary} has, ${ways}`;
 }
 
 /** Returns a further sentence about the best peer for a forced failover; empty if that is unknown. */
@@ -290,7 +304,7 @@ function waitingText(name: string, primary: string, what: string): string {
 }
 
 function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
-  const { id, name, primary, copies: all, current, ancestors = [], restore } = folder;
+  const { id, primary, copies: all, current, ancestors = [], restore } = folder;
   const stateOf = (peer: string) => hosts.get(peer)?.folders[id];
   const own = stateOf(primary);
   const copies = all
@@ -305,9 +319,10 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
   const isExposed = !current.some((peer) => hosts.has(peer) && !own?.late?.includes(peer));
   const lags = copies.flatMap(({ fileLag }) => fileLag ?? []);
   const discardedOn = all.find((peer) => stateOf(peer)?.hasDiscardedFiles);
+  const outage = folderOutageOf(folder, hosts);
   const failing = all.find((peer) => stateOf(peer)?.problem);
   const problems = [
-    !hosts.has(primary) && (isExposed ? waitingText(name, primary, 'writes') : `${primary} does not answer`),
+    outage,
     failing && `on ${failing}: ${stateOf(failing)!.problem}`,
     isExposed &&
       own?.late?.length &&
@@ -315,7 +330,7 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
     isExposed && `only ${primary} has the last writes`,
   ];
   return {
-    state: !hosts.has(primary) ? 'unavailable' : isExposed ? 'exposed' : 'ok',
+    state: outage !== '' ? 'unavailable' : isExposed ? 'exposed' : 'ok',
     problem: problems.find(Boolean) || '',
     standby: '',
     bytes: own?.figures.bytes ?? 0,
@@ -332,6 +347,19 @@ function folderDetails(folder: Folder, { hosts }: DataSnapshot): Details {
       previousRestore: restore.previous,
     }),
   };
+}
+
+/** KEEP-3: returns why a copied folder waits for its primary or an operator; empty if it does not. */
+function folderOutageOf(folder: Folder, hosts: DataSnapshot['hosts']): string {
+  const { id, name, term, primary, isNew } = folder;
+  const newest = newestCopyOf(folder, hosts);
+  const advice = newest === undefined ? '' : `. The newest copy is on ${newest}`;
+  if (!hosts.has(primary)) return waitingText(name, primary, 'writes') + advice;
+
+  const own = hosts.get(primary)!.folders[id];
+  const isWiped = !isNew && !isRestoring(folder) && own?.term === term && !own.hasData;
+  const way = `selfman apps promote ${name} PEER --lose-commits`;
+  return isWiped ? `${primary} has lost its files. To go on with a copy: ${way}${advice}` : '';
 }
 
 function pinnedDetails({ name, primary }: Folder, engine: string, isPresent: boolean): Partial<Details> {
