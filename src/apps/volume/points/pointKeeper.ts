@@ -1,5 +1,4 @@
-import type { HoldState, Volume, VolumeOrder } from '../../hosting/index.ts';
-import { type PointSpace, surplusOf } from '../../hosting/index.ts';
+import { type HoldState, type PointSpace, surplusOf, type Volume, type VolumeOrder } from '../../hosting/index.ts';
 import { holdTicksMax, remoteShortageTicks } from '../limits.ts';
 import type { PointLayer } from './pointLayer.ts';
 

@@ -1,4 +1,4 @@
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { planReportOf } from './pointReports.ts';
 import { planOfTime } from './timePlan.ts';
 
@@ -39,12 +39,20 @@ test('a volume without changes does not take the other data back to its last bac
   expect(planReportOf(app, plan).lines.join()).not.toContain('Warning');
 });
 
-test('all volumes take the backup that is nearest to the moment, and the plan names a gap', async () => {
-  const plan = await planFor(12, { busy: [1, 11], idle: [2, 13] }, { idle: { sequence: 13, savedMs: 14 * hourMs } });
+test('no volume takes a backup from before the moment of the rows, and the plan names a gap', async () => {
+  const plan = await planFor(2.5, { busy: [1, 2.25], idle: [2, 13] }, { idle: { sequence: 13, savedMs: 14 * hourMs } });
 
   expect(plan.atMs).toBe(2 * hourMs);
-  expect(backupsIn(plan)).toEqual(['busy@1', 'idle@2']);
-  expect(planReportOf(app, plan).lines.join()).toContain('backup of shop.busy is from 1970-01-01T01:00');
+  expect(backupsIn(plan)).toEqual(['busy@2.25', 'idle@2']);
+  expect(planReportOf(app, plan).lines.join()).toContain('backup of shop.busy is from 1970-01-01T02:15');
+});
+
+test('a time is refused if the data reaches only a much earlier moment', async () => {
+  vi.setSystemTime(13 * hourMs);
+  onTestFinished(() => void vi.useRealTimers());
+
+  expect(await planFor(12, { busy: [1], idle: [1] })).toBeUndefined();
+  expect(await planFor(1, { busy: [1], idle: [1] })).toMatchObject({ atMs: hourMs });
 });
 
 test.each([
