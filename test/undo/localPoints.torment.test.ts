@@ -32,8 +32,8 @@ services:
 }
 
 async function afterSomeTurns() {
-  await ask('/start');
-  await pause(500);
+  const { file } = await ask('/start');
+  await eventually(async () => expect((await ask('/start')).file).toBeGreaterThan(file + 2));
 
   return ask('/stop');
 }
@@ -46,7 +46,9 @@ beforeAll(async () => {
 
 test('one command takes a dropped table back with the files and keys, and another undoes that', async () => {
   const before = await afterSomeTurns();
-  expect(await deploy('drop table turns, ballast')).toMatch(/Restore point p1 has v1, shop.web, shop.db and shop.cache/);
+  expect(await deploy('drop table turns, ballast')).toMatch(
+    /Restore point p1 has v1, shop.web, shop.db and shop.cache/,
+  );
   const after = await afterSomeTurns();
   expect(after.rows).toBeLessThan(after.file);
 
@@ -62,7 +64,9 @@ test('one command takes a dropped table back with the files and keys, and anothe
 
 test('a migration right after a restore has its point, which can be restored under another name', async () => {
   const before = await ask('/stop');
-  const [, point] = /Restore point (p\d+) has v2, shop.web, shop.db and shop.cache/.exec(await deploy('truncate turns'));
+  const [, point] = /Restore point (p\d+) has v2, shop.web, shop.db and shop.cache/.exec(
+    await deploy('truncate turns'),
+  );
 
   await selfman(`apps restore shop --point ${point} --as old`);
   await selfman('apps start old');

@@ -257,7 +257,7 @@ groups:
           severity: critical
         annotations:
           summary: "{{ $labels.subject }}: the primary of a database has lost pages that a standby has."
-          description: selfman status has the cause. Run selfman apps promote {{ $labels.app }} PEER with the peer of that standby. Then check the disk of the former primary.
+          description: selfman status has the cause. Unless loops.heal is act, run selfman apps promote {{ $labels.app }} PEER with the peer of that standby. Check the disk of the damaged primary.
       - alert: SelfmanDatabaseConnectionsUsed
         expr: (max by (job, subject, app) (selfman_condition{kind="connections"} or (ALERTS{alertname="SelfmanDatabaseConnectionsUsed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="downtime"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="connections"} or (ALERTS{alertname="SelfmanDatabaseConnectionsUsed", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanDatabaseConnectionsUsed", alertstate="firing"})
         for: 20s
@@ -370,14 +370,6 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: within the last day, a volume had damage that no copy could undo."
           description: selfman status has the cause. Check its files, and restore a backup if needed. Deleting the named folder ends this condition.
-      - alert: SelfmanRestorePointLost
-        expr: (max by (job, subject, app) (selfman_condition{kind="restore-point-lost"} or (ALERTS{alertname="SelfmanRestorePointLost", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="restore-point-lost"} or (ALERTS{alertname="SelfmanRestorePointLost", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanRestorePointLost", alertstate="firing"})
-        for: 10s
-        labels:
-          severity: warning
-        annotations:
-          summary: "{{ $labels.subject }}: a volume has removed a restore point that an operation needed, or that had discarded writes."
-          description: selfman status has the cause. Free some space on the disks of its copies. selfman points names the point, and deleting it ends this condition.
       - alert: SelfmanServiceDown
         expr: (max by (job, subject, app) (selfman_condition{kind="service"} or (ALERTS{alertname="SelfmanServiceDown", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="downtime"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="service"} or (ALERTS{alertname="SelfmanServiceDown", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanServiceDown", alertstate="firing"})
         for: 20s
@@ -554,13 +546,21 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: the backups of a database fail, or are overdue."
           description: selfman status has the cause. Check the backup folder, and see selfman logs {{ $labels.app }}.
+      - alert: SelfmanRestorePointLost
+        expr: (max by (job, subject, app) (selfman_condition{kind="restore-point-lost"} or (ALERTS{alertname="SelfmanRestorePointLost", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="restore-point-lost"} or (ALERTS{alertname="SelfmanRestorePointLost", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanRestorePointLost", alertstate="firing"})
+        for: 10s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a restore point with discarded writes, or that of a failed release, has lost a part."
+          description: selfman status has the cause. Free some space on the disks. selfman points names the point, and deleting it ends this condition.
       - alert: SelfmanRepositoryFailing
         expr: (max by (job, subject, app) (selfman_condition{kind="repository"} or (ALERTS{alertname="SelfmanRepositoryFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="repository"} or (ALERTS{alertname="SelfmanRepositoryFailing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanRepositoryFailing", alertstate="firing"})
         for: 30s
         labels:
           severity: warning
         annotations:
-          summary: "Selfman: the repository cannot be opened, or old backups cannot be removed."
+          summary: "Selfman: the repository cannot be opened, has vanished or does not answer, or old backups cannot be removed."
           description: selfman status has the cause. Check backup.repository in the policy, and the bucket.
       - alert: SelfmanRepositoryBacklog
         expr: (max by (job, subject, app) (selfman_condition{kind="repository-backlog"} or (ALERTS{alertname="SelfmanRepositoryBacklog", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="repository-backlog"} or (ALERTS{alertname="SelfmanRepositoryBacklog", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanRepositoryBacklog", alertstate="firing"})

@@ -121,7 +121,7 @@ const cases: [string, string, Fault][] = [
   ['volume-slow-copy/shop.db', 'its copy on c', { database: { slowPeers: ['c'] } }],
   ['volume-bad-copy/shop.db', 'was deleted', { database: { defect: 'the copy on c was deleted' } }],
   ['volume-loss/shop.db', 'may have lost data', { database: { incident: 'e2fsck has changed it' } }],
-  ['restore-point-lost/shop.db', 'has lost 2 protected restore points', { database: { lostPoints: 2 } }],
+  ['restore-point-lost/shop.db', 'no longer in p2', { app: { lostPoints: [{ point: 'p2', part: 'shop.db' }] } }],
   ['service/shop.web', 'web.1 on a: exit 1', { instance: { state: 'failing', problem: 'exit 1' } }],
   ['service/shop.web', 'no peer has started', { app: { instances: [] } }],
   [

@@ -57,9 +57,8 @@ export interface DataReport {
     readonly inodes: number;
     readonly freeInodes: number;
   };
-  /** What the restore points of a volume take on each copy, and how many protected ones it has had to remove. */
+  /** What the restore points of a volume take on each copy. */
   readonly pointBytes?: number;
-  readonly lostPoints?: number;
   /** The copies of a volume that cannot keep up with its writes. */
   readonly slowPeers?: readonly string[];
   /** Damage of a volume within the last day that no copy could undo. */

@@ -27,7 +27,7 @@ interface OpenChain {
   readonly job: BackupJob;
   readonly stream: LogStream;
   /** The last reading that has no change beyond the chain. */
-  reading?: Reading;
+  reading?: Reading | undefined;
   /** A base backup that is being written into it, and that backup once it is complete. */
   copying?: Promise<void> | undefined;
   copied?: BaseBackup | undefined;
@@ -267,7 +267,12 @@ export class LocalArchiver {
       open.failure = error as Error;
     }
 
-    if (open.copied === undefined) open.copying = undefined;
+    // The first fetch gets no segment if the primary has begun another one since the mark.
+    if (open.copied === undefined) {
+      open.copying = undefined;
+      open.reading = undefined;
+    }
+
     this.#parts.context.changed();
     this.#alarm.ring();
   }
@@ -287,7 +292,7 @@ export class LocalArchiver {
       return path;
     });
 
-    this.#enter(chain, this.#reach.toMs, open.job.signal).reading = open.reading!;
+    this.#enter(chain, this.#reach.toMs, open.job.signal).reading = open.reading;
   }
 
   get #freeBytes(): number {
