@@ -8,7 +8,7 @@ const busy = (response) => response.writeHead(423).end('Nothing has changed: it 
 /** Each change gets the next of the handlers. */
 async function peerWith(...handlers) {
   const server = createServer(({ method }, response) =>
-    method === 'POST' ? handlers.shift()(response) : response.end('{"cells":[],"peers":[]}'),
+    method === 'POST' ? handlers.shift()(response) : response.end('{"cells":[],"peers":[],"troubles":[]}'),
   );
   onTestFinished(() => void server.close());
   await once(server.listen(0, '127.0.0.1'), 'listening');

@@ -121,7 +121,6 @@ const cases: [string, string, Fault][] = [
   ['volume-slow-copy/shop.db', 'its copy on c', { database: { slowPeers: ['c'] } }],
   ['volume-bad-copy/shop.db', 'was deleted', { database: { defect: 'the copy on c was deleted' } }],
   ['volume-loss/shop.db', 'may have lost data', { database: { incident: 'e2fsck has changed it' } }],
-  ['restore-point-lost/shop.db', 'no longer in p2', { app: { lostPoints: [{ point: 'p2', part: 'shop.db' }] } }],
   ['service/shop.web', 'web.1 on a: exit 1', { instance: { state: 'failing', problem: 'exit 1' } }],
   ['service/shop.web', 'no peer has started', { app: { instances: [] } }],
   [
@@ -196,6 +195,7 @@ const cases: [string, string, Fault][] = [
   ['backup', 'is overdue', { sources: { backups: { isOverdue: true } } }],
   ['database-backup/shop.db', 'damaged page', { database: { backupProblem: 'damaged page' } }],
   ['database-backup/shop.db', 'since 2026-12-29 00:00 UTC', { database: { backupAtMs: nowMs - 3 * dayMs } }],
+  ['restore-point-lost/shop.db', 'no longer in p2', { app: { lostPoints: [{ point: 'p2', part: 'shop.db' }] } }],
   ['no-backups', 'no regular backup', { status: { backups: undefined }, settings: { backup: undefined } }],
   ['repository', 'Access Denied', { repository: { problem: 'Access Denied' } }],
   ['repository-backlog', '4101 expired snapshots', { repository: { backlog: 4_101 } }],

@@ -147,14 +147,13 @@ class RouterImpl {
       enqueue: (route, pending) => this.#enqueue(route, pending),
     });
 
-    const ask: TransactionsHost['ask'] = (command, deadlineMs, then, storeEpoch) =>
-      this.#ask(command, deadlineMs, then, { isPart: true, storeEpoch });
+    const asker = (own: Own): TransactionsHost['ask'] => {
+      return (command, deadlineMs, then, storeEpoch) => this.#ask(command, deadlineMs, then, { ...own, storeEpoch });
+    };
+    const ask = asker({ isPart: true });
     const hostWith = (ask: TransactionsHost['ask']): TransactionsHost =>
       transactionsHostOf(world, this.#routes, versions, { address, after, atTurnEnd, ask });
-    const spanningHost = hostWith((command, deadlineMs, then, storeEpoch) =>
-      this.#ask(command, deadlineMs, then, { storeEpoch }),
-    );
-    this.#transactions = new Transactions(hostWith(ask), spanningHost, scripts);
+    this.#transactions = new Transactions(hostWith(ask), hostWith(asker({})), scripts);
     this.#dispatcher = this.#makeDispatcher(hostWith(ask));
     this.#movedCalls = this.#makeMovedCalls();
     this.#eventualWrites = new EventualWrites(eventual, {

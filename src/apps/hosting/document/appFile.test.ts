@@ -104,7 +104,7 @@ test('a service or a job that is not indented is told where it belongs', () => {
   ]);
   expect(read('services:\nweb:\ncommand: npm start\n')).toEqual([
     'line 2, column 1: Unknown field web. Indent it below services.',
-    'line 3, column 1: Unknown field command. Use name, services, jobs, build, build_secrets, release, shell, references, copies, priority, sleep, min_healthy_time.',
+    'line 3, column 1: Unknown field command. Use name, services, jobs, build, build_secrets, release, shell, references, copies, priority, sleep, min_healthy_time, without_points.',
   ]);
 });
 

@@ -95,7 +95,6 @@ export const dataOperations: readonly Operation[] = [
   }),
   operation({
     route: 'POST /local-stores/save',
-    action: 'add the last changes to the local backups of the stores',
     role: 'operate',
     keys: 'all',
     keepsStatus: true,

@@ -11,9 +11,9 @@ import {
 } from '../../../management/backup/index.ts';
 import type { SnapshotStore } from '../../../management/backup/repository/index.ts';
 import { checkStoreFiles, fetchStore, StoreRefusal } from '../../backupFiles/index.ts';
-import { backupPace } from '../backups/index.ts';
 import {
   asClause,
+  backupPace,
   type ChangesTrial,
   closedVersionOf,
   hasBase,

@@ -14,9 +14,8 @@ import {
   writeStoreFiles,
   writeSystemFiles,
 } from '../../backupFiles/index.ts';
-import { backupPace } from '../backups/index.ts';
 import type { Scratch } from '../repository/index.ts';
-import { unchangedCheckMs } from '../repository/index.ts';
+import { backupPace, unchangedCheckMs } from '../repository/index.ts';
 import type { SavedImage } from '../runtime/index.ts';
 import type { StoredVideo } from '../video/index.ts';
 import type { LocalPart, Trial } from './partBackups.ts';

@@ -1,6 +1,6 @@
 import { FileSink, type SavedBackup, type SystemEntry, writeBackup } from '../../../management/backup/writer/index.ts';
 import { verifyBackupFile } from '../../backupFiles/index.ts';
-import { backupPace } from './backupPace.ts';
+import { backupPace } from '../repository/index.ts';
 
 /** The file of a complete backup. */
 export interface WrittenBackup {

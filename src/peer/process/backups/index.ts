@@ -1,7 +1,6 @@
 /** Backups of the store as files. */
 
 export { backupHost } from './backupHost.ts';
-export { backupPace } from './backupPace.ts';
 export { BackupSchedule } from './backupSchedule.ts';
 export { BackupStatus } from './backupStatus.ts';
 export { backupStream } from './backupStream.ts';

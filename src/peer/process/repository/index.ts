@@ -1,5 +1,6 @@
 /** Access to the backup repository, and its record. */
 
+export { backupPace } from './backupPace.ts';
 export { type ChangesRecord, type ChangesTrial, closedVersionOf, hasBase, newChain } from './changesRecord.ts';
 export {
   backlogMs,
