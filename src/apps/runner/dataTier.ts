@@ -17,6 +17,7 @@ import {
   Gate,
   Installations,
   localFolderIn,
+  localFoldersIn,
   retireCopy,
   type ServerImages,
 } from './postgres/index.ts';
@@ -83,7 +84,7 @@ export class DataTier {
     this.volumeProcess = new VolumeProcess(this.#context, streams.childSockets, keys);
     this.#volumeSupport = new VolumeSupport(dirname(folder));
 
-    void machine.isAlone.then(() => removeLeftovers(folder));
+    void machine.isAlone.then(() => [folder, ...localFoldersIn(folder)].forEach(removeLeftovers));
     this.replaced = new ReplacedExpiry(folder, performance.now());
     setInterval(() => void this.replaced.count(performance.now(), this.#lackingData), replacedPollMs).unref();
   }

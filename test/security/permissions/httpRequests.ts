@@ -151,6 +151,8 @@ export const httpRequests: Readonly<Record<string, Entry>> = {
   'POST /recover': ['admin', 'none', 'cell=1', 400],
   'GET /backup-pause': ['operate', 'all', 'pause=1', 200],
   'POST /backup-changes': ['operate', 'all', '', 400],
+  'POST /local-stores/save': ['operate', 'all', '', 503],
+  'GET /local-stores/keys': ['operate', 'all', 'store=none&at=1&version=1', 400],
   'POST /backups/store': ['admin', 'all', 'store=shop.cache&at=never', 400],
   'GET /backups': ['read', 'none', '', 200],
   'GET /backups/snapshots': ['operate', 'none', '', 409],

@@ -8,8 +8,8 @@ import { usedStoresOf } from '../rollout/leftData.ts';
 
 /** The local backups of one database on one peer. Times are on the clock of the primary. */
 export interface LocalBackupState {
-  /** When each base backup ended. */
-  readonly basesMs: readonly number[];
+  /** The times to which each base backup can be restored. One without an end still gets the log. */
+  readonly spans: readonly { readonly fromMs: number; readonly toMs?: number | undefined }[];
   /** The ids of the points that they have. */
   readonly points: readonly string[];
   /** On the archiver: the base backup that will get each later commit of its lineage. */
@@ -59,7 +59,7 @@ export function storeBasesWith(record: LocalStoreRecord | undefined, version: nu
   return record?.bases.filter(({ fromVersion, toVersion }) => fromVersion <= version && version <= toVersion) ?? [];
 }
 
-/** Returns the peer whose local backups of a database have a point, or the last base backup before a time. */
+/** Returns the peer whose local backups of a database have a point, or the last base backup that reaches a time. */
 export function localHolderOf<Host extends MachineData>(
   { id }: Pick<Database, 'id'>,
   { point, atMs }: { readonly point?: string | undefined; readonly atMs: number },
@@ -68,7 +68,10 @@ export function localHolderOf<Host extends MachineData>(
   const stateOn = (host: Host): LocalBackupState | undefined => host.databases[id]?.local;
   if (point !== undefined) return hosts.find((host) => stateOn(host)?.points.includes(point));
 
-  const lastMsOn = (host: Host): number => Math.max(0, ...(stateOn(host)?.basesMs.filter((ms) => ms <= atMs) ?? []));
+  const lastMsOn = (host: Host): number => {
+    const spans = stateOn(host)?.spans.filter(({ fromMs, toMs = atMs }) => fromMs <= atMs && atMs <= toMs) ?? [];
+    return Math.max(0, ...spans.map(({ fromMs }) => fromMs));
+  };
   return hosts.filter((host) => lastMsOn(host) > 0).sort((a, b) => lastMsOn(b) - lastMsOn(a))[0];
 }
 

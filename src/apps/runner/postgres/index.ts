@@ -9,7 +9,7 @@ export { convertDirectory } from './image/conversion.ts';
 export { type ImageTrial, tryImage, unfitImage } from './image/imageTrial.ts';
 export type { ImageRun, ServedDatabase, ServerImage, ServerImages } from './image/serverImage.ts';
 export { Installations } from './installations.ts';
-export { localFolderIn } from './local/localChains.ts';
+export { localFolderIn, localFoldersIn } from './local/localChains.ts';
 export { type DatabaseParts, outcomeOf } from './postgresHome.ts';
 export { writeLocalCopy } from './restore/localCopy.ts';
 export { withScratchFolder } from './scratchFolder.ts';

@@ -29,7 +29,7 @@ export async function tidyLocalStores(retention: Retention): Promise<void> {
   const names = existsSync(folder) ? await readdir(folder) : [];
   const sizes = new Map<string, number>();
   for (const name of names) {
-    const measured = await new StoreBaseFolder(join(folder, name)).measure().catch(() => undefined);
+    const measured = await new StoreBaseFolder(join(folder, name)).measure().catch(ifMissing);
     if (measured !== undefined) sizes.set(name, measured.baseBytes + measured.changeBytes);
   }
   const space = names.length === 0 ? undefined : usableSpaceIn(await statfs(folder));
@@ -50,6 +50,11 @@ export async function tidyLocalStores(retention: Retention): Promise<void> {
 
   for (const name of names)
     if (kept.ok && !kept.value.includes(name)) await rm(join(folder, name), { recursive: true, force: true });
+}
+
+/** Any other error may pass, and must not remove a backup. */
+function ifMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== 'ENOENT' && error.code !== 'ENOTDIR') throw error;
 }
 
 async function surplusIn(

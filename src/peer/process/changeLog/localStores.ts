@@ -1,3 +1,4 @@
+import { addAbortListener } from 'node:events';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import {
@@ -92,7 +93,7 @@ export class LocalStores {
 
     const archiver = this.record?.archiver;
     if (archiver === undefined) throw new Error('the stores have no local backup yet');
-    if (archiver === this.#init.peer) await this.saveHere();
+    if (archiver === this.#init.peer) await untilAborted(this.saveHere(), signal);
     else await (await this.#ask(archiver, '/local-stores/save', { method: 'POST', signal })).text();
 
     const base = (await this.read()) ? this.record?.bases.find(({ id }) => id === this.record!.current) : undefined;
@@ -216,4 +217,13 @@ export class LocalStores {
     if (!response.ok) throw new Error(asClause(await refusalIn(response)));
     return response;
   }
+}
+
+/** The work goes on for others. */
+async function untilAborted(work: Promise<void>, signal: AbortSignal): Promise<void> {
+  const { promise, resolve, reject } = Promise.withResolvers<void>();
+  using _listener = addAbortListener(signal, () => reject(signal.reason));
+
+  work.then(resolve, reject);
+  await promise;
 }

@@ -160,11 +160,7 @@ export class PointSurvey {
       tx.get(repository),
       tx.get(localStores),
     ]);
-    const found = existing(name, state.app);
-
-    const mustWake = found.sleep !== undefined && found.sleep.phase !== 'waking';
-    const app: App = mustWake ? { ...found, sleep: { phase: 'waking', sinceMs: Date.now() } } : found;
-    if (mustWake) tx.put(apps.at(name), app);
+    const app = wake(tx, existing(name, state.app));
     this.#context.onSurvey?.(tx, app, this.#waitText);
 
     const places = { ...known, app, repository: offSite, localStores: local };
@@ -199,6 +195,15 @@ export class PointSurvey {
 
     return reasons.length < attemptsMax ? undefined : { reason: reasons.at(-1)! };
   }
+}
+
+/** A sleeping database marks no log. Returns the application as it is stored then. */
+export function wake(tx: RecordTransaction, app: App): App {
+  if (app.sleep === undefined || app.sleep.phase === 'waking') return app;
+
+  const woken: App = { ...app, sleep: { phase: 'waking', sinceMs: Date.now() } };
+  tx.put(apps.at(app.name), woken);
+  return woken;
 }
 
 function membersOf(findings: readonly Finding[]): Members {

@@ -14,7 +14,7 @@ import { unreachable } from '../core/recordStore.ts';
 import type { Root } from '../core/root.ts';
 import type { SecretSeal } from '../core/secretSeal.ts';
 import { poll } from '../core/timeLimit.ts';
-import { refuseOpen } from '../hosting/index.ts';
+import { existing, refuseOpen } from '../hosting/index.ts';
 import { withNewestDatabasePasswords } from '../secrets/index.ts';
 import { readAppState, type Workflows } from '../workflows/index.ts';
 import { addCopy, checkCopyName, copyOf } from './appCopy.ts';
@@ -24,6 +24,7 @@ import { pointWaitMsMax } from './limits.ts';
 import { readPlaces, readPlanInput, refusing } from './planInput.ts';
 import { isNeeded, notePartRestore, pointsIn, storePoints } from './pointRecords.ts';
 import { planReportOf, pointReportsOf } from './pointReports.ts';
+import { wake } from './pointSurvey.ts';
 import { missedStart, titleForCopy, withoutPointAdvice } from './pointTexts.ts';
 import type { PointInput, restorePoint } from './pointWorkflow.ts';
 import {
@@ -178,6 +179,11 @@ export class RestorePoints {
     const plan = planOfCopy(app, planned.value.plan);
     const databases = plan.parts.flatMap((part) => (part.kind === 'database' ? part.name : []));
     const original = withNewestDatabasePasswords(app, plan.release, databases, this.#init.seal);
+    if (databases.length > 0 && plan.point === undefined)
+      await this.#init.root.records.transact(async (tx) =>
+        wake(tx, existing(name, (await readAppState(tx, name)).app)),
+      );
+
     const created = await addCopy(this.#init.root, copyOf(original, copy, plan.release, by));
     return created.ok ? success(plan) : created;
   }

@@ -1,3 +1,4 @@
+import type { LocalBackupState } from '../../../apps/hosting/index.ts';
 import type { Disk } from '../../models/index.ts';
 import type { Ledger } from '../ledger.ts';
 
@@ -23,9 +24,14 @@ export class ChainModel {
     this.#ledger = ledger;
   }
 
-  /** Returns when each base backup of a database was written. */
-  basesMsOf(name: string): readonly number[] {
-    return this.#chainsAt(name, Number.POSITIVE_INFINITY).map(({ beganMs }) => beganMs);
+  /** Returns the times that each chain of a database reaches. That of the lineage `continued` has no end. */
+  spansOf(name: string, continued: string | undefined): LocalBackupState['spans'] {
+    return this.#chainsAt(name, Number.POSITIVE_INFINITY).map((chain) => {
+      const { beganMs, closedMs = 0, log, length } = chain;
+      const toMs = Math.max(beganMs, closedMs, length === 0 ? 0 : this.#ledger.timeOf(log[length - 1]!) - 1);
+
+      return { fromMs: beganMs, toMs: chain === this.#chains.get(continued ?? '') ? undefined : toMs };
+    });
   }
 
   /** Returns when the base backup of a lineage was written. */

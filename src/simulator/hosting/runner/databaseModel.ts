@@ -83,13 +83,13 @@ export class DatabaseModel {
   }
 
   #localStateOf({ record: { name, archiver, lineage }, spec }: DatabaseOrder): DatabaseState['local'] {
-    const basesMs = this.#local.basesMsOf(name);
     const isArchiver = archiver === this.#host.name && spec !== undefined && !spec.isTemporary;
-    if (!isArchiver && basesMs.length === 0) return undefined;
+    const spans = this.#local.spansOf(name, isArchiver ? lineage : undefined);
+    if (!isArchiver && spans.length === 0) return undefined;
 
     const fromMs = isArchiver ? this.#local.beganMsOf(lineage) : undefined;
     const current = fromMs === undefined ? undefined : { lineage, fromMs };
-    return { basesMs, points: [...this.#host.localPoints], current };
+    return { spans, points: [...this.#host.localPoints], current };
   }
 
   /** The record, while this copy is its open primary. */

@@ -63,7 +63,11 @@ export class DatabaseBackups {
     for (const [id, chains] of this.#chains ?? []) {
       const archiver = this.#toDisk.get(id)?.archiver;
       if (archiver !== undefined || chains.all?.length)
-        add(id, { local: { ...chains.state, ...archiver?.state } }, archiver?.isCatchingUp ?? false);
+        add(
+          id,
+          { local: { ...chains.stateWith(archiver?.fromMs), ...archiver?.state } },
+          archiver?.isCatchingUp ?? false,
+        );
     }
 
     for (const id of new Set([...this.#toFolder.keys(), ...this.#toRepository.keys()]))

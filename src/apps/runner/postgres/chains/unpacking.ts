@@ -1,4 +1,4 @@
-import { constants, copyFile, mkdir, open, rm, stat, writeFile } from 'node:fs/promises';
+import { constants, copyFile, mkdir, open, readFile, rm, stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { extract, type ReadEntry } from 'tar';
 import { privateDirectoryMode, spaceOf } from '../../machine/index.ts';
@@ -74,11 +74,11 @@ async function extractFiles(file: string, cwd: string): Promise<void> {
 }
 
 /** PG-13: a program of an image has written the file, and may have left a link to any file of the machine. */
-async function withPlainFile(path: string, use: (opened: string) => Promise<void>): Promise<void> {
+async function withPlainFile<T>(path: string, use: (opened: string) => Promise<T>): Promise<T> {
   await using file = await open(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK);
   if (!(await file.stat()).isFile()) throw new Error(`${path} is no file`);
 
-  await use(`/dev/fd/${file.fd}`);
+  return await use(`/dev/fd/${file.fd}`);
 }
 
 async function copyLog(from: string, to: string, first: string): Promise<void> {
@@ -87,14 +87,22 @@ async function copyLog(from: string, to: string, first: string): Promise<void> {
     const finalName = finalNameOf(name);
     const isNeeded = historyPattern.test(name) || (segmentPattern.test(name) && finalName >= first);
 
-    // A base backup ends with a complete segment.
-    if (!isNeeded || (name !== finalName && own.includes(finalName))) continue;
+    if (!isNeeded) continue;
 
+    const target = join(to, finalName);
+    const copy = async (file: string): Promise<void> => {
+      // A base backup may have more of a segment than the chain, or only its beginning.
+      const isRival = name !== finalName && own.includes(finalName);
+      if (!isRival || (await writtenBytesOf(file)) > (await writtenBytesOf(target))) await copyFile(file, target);
+    };
     checkRoom(to, segmentBytes);
 
     // The archiver may have completed the segment meanwhile.
-    const copy = (source: string): Promise<void> =>
-      withPlainFile(join(from, source), (file) => copyFile(file, join(to, finalName)));
-    await copy(name).catch(() => copy(finalName));
+    await withPlainFile(join(from, name), copy).catch(() => withPlainFile(join(from, finalName), copy));
   }
+}
+
+/** A segment is filled with zeros until it is written. */
+async function writtenBytesOf(segment: string): Promise<number> {
+  return (await readFile(segment)).findLastIndex((byte) => byte !== 0) + 1;
 }

@@ -9,18 +9,18 @@ import { type ArchiveOrder, IdleCheck, isAwaited, noReach, repeat } from '../bac
 import type { BackupJob } from '../backup/backupProgram.ts';
 import { BaseAttempts } from '../backup/baseAttempts.ts';
 import { LogStream, type Reading } from '../backup/logStream.ts';
-import {
-  type BaseBackup,
-  logFolderName,
-  markName,
-  nextChainNumber,
-  segmentBytes,
-  writeNote,
-} from '../chains/backupChains.ts';
+import { type BaseBackup, logFolderName, nextChainNumber, segmentBytes } from '../chains/backupChains.ts';
 import { chainFiles } from '../chains/chainFiles.ts';
-import { localFetchBytes, localFetchMs, localRetryMsMax, scratchReserveBytes, seriesLogBytesMin } from '../limits.ts';
+import {
+  localFetchBytes,
+  localFetchMs,
+  localRetryMsMax,
+  markMsMax,
+  scratchReserveBytes,
+  seriesLogBytesMin,
+} from '../limits.ts';
 import type { DatabaseParts } from '../postgresHome.ts';
-import { type LocalChain, type LocalChains, moveToChain } from './localChains.ts';
+import { type LocalChain, type LocalChains, moveToChain, writeMark } from './localChains.ts';
 
 /** The chain that gets the log, during one attempt. */
 interface OpenChain {
@@ -68,11 +68,11 @@ export class LocalArchiver {
     void repeat(signal, () => this.#writing.attempt(signal, () => this.#write()));
   }
 
-  get state(): Omit<LocalBackupState, 'basesMs' | 'points'> {
+  get state(): Omit<LocalBackupState, 'spans' | 'points'> {
     const { lineage, sleep } = this.#order.record;
     const { fromMs } = this;
     const isUsable = Number.isFinite(fromMs) && this.#position !== undefined && this.#open?.stream.setBacks === 0;
-    const problem = this.#writing.problem ?? (Number.isFinite(fromMs) ? undefined : this.#bases.problem);
+    const problem = this.#writing.problem ?? (isUsable ? undefined : this.#bases.problem);
 
     return {
       current: isUsable ? { lineage, fromMs } : undefined,
@@ -143,8 +143,9 @@ export class LocalArchiver {
   }
 
   async #step(signal: AbortSignal): Promise<void> {
-    const { record } = this.#order;
-    if (record.sleep !== undefined || !hasOpened(record)) return;
+    // A primary reports its size a moment after its start.
+    const { record, bytes } = this.#order;
+    if (record.sleep !== undefined || !hasOpened(record) || bytes === 0) return;
 
     const open = this.#open ?? (await this.#openChain(signal));
     if (open.failure !== undefined) throw open.failure;
@@ -164,7 +165,10 @@ export class LocalArchiver {
 
   async #openChain(signal: AbortSignal): Promise<OpenChain> {
     const { gate, context } = this.#parts;
-    await gate.whenReachable(signal);
+    await gate.whenReachable(AbortSignal.any([signal, AbortSignal.timeout(markMsMax)])).catch(() => {
+      signal.throwIfAborted();
+      throw new Error('it does not reach the primary');
+    });
 
     const continued = this.#continued;
     if (continued?.bases.length) return this.#enter(continued.path, continued.markMs ?? 0, signal);
@@ -228,7 +232,9 @@ export class LocalArchiver {
     this.#requireRoom(scratchReserveBytes);
 
     const mark = await open.stream.markAndFetch();
-    await this.#chains.change(() => writeNote(join(open.job.chain, markName), new Date(mark.atMs).toISOString()));
+
+    // After a restart, only the later time in the note shows that the clock was set back.
+    await this.#chains.change(async () => open.stream.setBacks === 0 && writeMark(open.job.chain, mark.atMs));
 
     open.reading = mark;
     this.#position = mark.position;
@@ -288,7 +294,7 @@ export class LocalArchiver {
 
     const chain = await this.#chains.change(async () => {
       const path = this.#nextPath;
-      await moveToChain(base, path);
+      await moveToChain(base, path, this.#reach.toMs);
       return path;
     });
 

@@ -1,4 +1,5 @@
-import { copyFile, link, lstat, mkdir, rename } from 'node:fs/promises';
+import { globSync } from 'node:fs';
+import { link, lstat, mkdir, rename } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { publish } from '../../../../foundation/disk/index.ts';
 import {
@@ -37,6 +38,11 @@ const pointsName = 'points';
 /** Returns the folder with the local backups of all databases. */
 export function localFolderIn(stores: string): string {
   return join(stores, 'backups');
+}
+
+/** Returns that folder and those of its databases, if there are any. */
+export function localFoldersIn(stores: string): readonly string[] {
+  return globSync(['backups/', 'backups/*/'], { cwd: stores }).map((path) => join(stores, path));
 }
 
 export function localFolderOf(stores: string, { name, id }: Pick<Database, 'name' | 'id'>): string {
@@ -86,11 +92,14 @@ export class LocalChains {
     else this.change(async () => undefined).catch(() => (this.all = []));
   }
 
-  get state(): Pick<LocalBackupState, 'basesMs' | 'points'> {
+  /** `continuedMs`: the time of the base backup that still gets the log. */
+  stateWith(continuedMs: number | undefined): Pick<LocalBackupState, 'spans' | 'points'> {
     const all = this.all ?? [];
 
     return {
-      basesMs: all.flatMap(({ bases }) => bases.map(({ atMs }) => atMs)),
+      spans: all.flatMap(({ bases, markMs = 0 }) =>
+        bases.map(({ atMs }) => ({ fromMs: atMs, toMs: atMs === continuedMs ? undefined : Math.max(atMs, markMs) })),
+      ),
       points: all.flatMap(({ points }) => points),
     };
   }
@@ -153,13 +162,17 @@ export class LocalChains {
   }
 }
 
+export function writeMark(chain: string, atMs: number): Promise<void> {
+  return writeNote(join(chain, markName), new Date(atMs).toISOString());
+}
+
 /** Makes a new chain of a base backup, with links to the log that follows its start. */
-export async function moveToChain(base: BaseBackup, chain: string): Promise<void> {
+export async function moveToChain(base: BaseBackup, chain: string, markMs: number): Promise<void> {
   const draft = join(dirname(chain), 'draft');
   await remove(draft);
 
   await linkLog(base.chain, draft, (await readNote(join(base.path, firstSegmentName)))!);
-  await copyFile(join(base.chain, markName), join(draft, markName));
+  await writeMark(draft, markMs);
   await rename(base.path, join(draft, basename(base.path)));
   await publish(draft, chain);
 }
