@@ -546,6 +546,14 @@ groups:
         annotations:
           summary: "{{ $labels.subject }}: the backups of a database fail, or are overdue."
           description: selfman status has the cause. Check the backup folder, and see selfman logs {{ $labels.app }}.
+      - alert: SelfmanLocalBackupMissing
+        expr: (max by (job, subject, app) (selfman_condition{kind="local-backup"} or (ALERTS{alertname="SelfmanLocalBackupMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="local-backup"} or (ALERTS{alertname="SelfmanLocalBackupMissing", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanLocalBackupMissing", alertstate="firing"})
+        for: 60s
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.subject }}: a database without other backups has no room for its local backup, so that its releases are refused."
+          description: selfman status has the cause. Free some space on a server with a copy, or name a backup.repository in the policy.
       - alert: SelfmanRestorePointLost
         expr: (max by (job, subject, app) (selfman_condition{kind="restore-point-lost"} or (ALERTS{alertname="SelfmanRestorePointLost", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) unless on (job) (selfman_condition{kind="maintenance"} unless on (job) selfman_condition{kind="maintenance-stopped"})) or (max by (job, subject, app) (selfman_condition{kind="restore-point-lost"} or (ALERTS{alertname="SelfmanRestorePointLost", alertstate="firing"} unless on (job) (selfman_problems unless on (job, instance) selfman_condition{kind="unknown"}))) and on (job, subject, instance) ALERTS{alertname="SelfmanRestorePointLost", alertstate="firing"})
         for: 10s

@@ -195,6 +195,7 @@ const cases: [string, string, Fault][] = [
   ['backup', 'is overdue', { sources: { backups: { isOverdue: true } } }],
   ['database-backup/shop.db', 'damaged page', { database: { backupProblem: 'damaged page' } }],
   ['database-backup/shop.db', 'since 2026-12-29 00:00 UTC', { database: { backupAtMs: nowMs - 3 * dayMs } }],
+  ['local-backup/shop.db', 'because b has no room', { database: { fullArchiver: 'b' } }],
   ['restore-point-lost/shop.db', 'no longer in p2', { app: { lostPoints: [{ point: 'p2', part: 'shop.db' }] } }],
   ['no-backups', 'no regular backup', { status: { backups: undefined }, settings: { backup: undefined } }],
   ['repository', 'Access Denied', { repository: { problem: 'Access Denied' } }],

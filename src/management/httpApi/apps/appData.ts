@@ -95,6 +95,8 @@ export interface DataReport {
   readonly backupOwners?: readonly string[];
   /** Why the backups of a database fail. */
   readonly backupProblem?: string;
+  /** The peer that has no room for its local backup, if the database has no other backups. */
+  readonly fullArchiver?: string;
   /** The time of the last full backup; missing without one. */
   readonly backupAtMs?: number;
   /** The last restore, and the one before it. */

@@ -41,6 +41,18 @@ export const backupRows: readonly Row[] = [
     },
   }),
   row({
+    id: 'local-backup/APP.NAME',
+    severity: 'warning',
+    alert: { name: 'LocalBackupMissing', afterMs: 60 * secondMs },
+    when: 'a database without other backups has no room for its [local backup](undo.md#local-backups), so that its releases are refused',
+    nextStep: 'Free some space on a server with a copy, or name a backup.repository in the policy.',
+    source: 'apps',
+    *find(apps) {
+      for (const data of dataOf(apps).filter(({ fullArchiver }) => fullArchiver !== undefined))
+        yield about(data, `can get no restore point, because ${data.fullArchiver} has no room for its local backup`);
+    },
+  }),
+  row({
     id: 'restore-point-lost/APP.NAME',
     severity: 'warning',
     alert: { name: 'RestorePointLost', afterMs: 10 * secondMs },

@@ -7,6 +7,7 @@ import {
   copiesWanted,
   copyOn,
   type Database,
+  type DatabaseState,
   type DataPeerReport,
   type DataSpec,
   type Folder,
@@ -100,6 +101,10 @@ function archiverProblem(database: Database, { hosts, backupFolder }: DataSnapsh
     : `${archiver}, which writes them, does not have the folder ${backupFolder}`;
 }
 
+function lacksBackups(ofArchiver: DatabaseState | undefined): boolean {
+  return ofArchiver?.local?.lacksRoom === true && !ofArchiver.hasBase;
+}
+
 function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
   const { hosts } = snapshot;
   const { id, primary, sync, major, archiver, restore } = database;
@@ -150,6 +155,7 @@ function databaseDetails(database: Database, snapshot: DataSnapshot): Details {
     ...(database.isConverted && { isConverted: true }),
     ...(own?.risk && { risk: own.risk }),
     ...(backupProblem && { backupProblem }),
+    ...(lacksBackups(stateOf(archiver)) && { fullArchiver: archiver }),
     ...(backup?.atMs && { backupAtMs: backup.atMs }),
     ...(restore && { restore: restoreReportOf(database), previousRestore: restore.previous }),
   };
