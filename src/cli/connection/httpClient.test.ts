@@ -6,7 +6,7 @@ import { fetchJson } from './httpClient.ts';
 test('a read that has timed out is repeated with more patience', async () => {
   let requests = 0;
   const server = createServer((_request, response) => {
-    if (++requests > 1) response.end('{"peers":[],"cells":[]}');
+    if (++requests > 1) response.end('{"peers":[],"cells":[],"troubles":[]}');
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => server.close().closeAllConnections());

@@ -8,7 +8,6 @@ import { HostingWorld } from './hostingWorld.ts';
 import { baseUploadMsMax, faultMsMax, fullDiskBytes, quietMsMax } from './limits.ts';
 import { Commands } from './operators/commands.ts';
 
-const timeout = 120_000;
 const done = { kind: 'done' };
 const firstPoint = { kind: 'point', number: 1 };
 
@@ -32,7 +31,7 @@ async function stage({ hasVolume = false, hasBackups = true }, body) {
   return result;
 }
 
-test('without backups, a migration is taken back, and so is that restore', { timeout }, async () => {
+test('without backups, a migration is taken back, and so is that restore', async () => {
   const outcomes = await stage({ hasBackups: false }, async ({ operator }) => [
     await operator().deploy(shopPlan({ schema: 2, isFaulty: false })),
     await operator().restoreApp({ kind: 'release' }),
@@ -43,7 +42,7 @@ test('without backups, a migration is taken back, and so is that restore', { tim
   expect(outcomes).toEqual([done, done, done, done]);
 });
 
-test('a migration right after a restore has its point, also if backups are slow', { timeout }, async () => {
+test('a migration right after a restore has its point, also if backups are slow', async () => {
   const outcome = await stage({}, async ({ world, operator }) => {
     await operator().takePoint();
     world.backups.uploadMs = baseUploadMsMax;
@@ -55,7 +54,7 @@ test('a migration right after a restore has its point, also if backups are slow'
   expect(outcome).toEqual(done);
 });
 
-test('failing deployments do not push out the undo of a restore', { timeout }, async () => {
+test('failing deployments do not push out the undo of a restore', async () => {
   await stage({ hasVolume: true }, async ({ world, checks, operator }) => {
     await operator().takePoint();
     await operator().restoreApp(firstPoint);
@@ -63,7 +62,7 @@ test('failing deployments do not push out the undo of a restore', { timeout }, a
   });
 });
 
-test('a disk that fills during a restore takes no point away', { timeout }, async () => {
+test('a disk that fills during a restore takes no point away', async () => {
   await stage({ hasVolume: true }, async ({ world, operator }) => {
     await operator().takePoint();
     await pause(faultMsMax);

@@ -15,6 +15,7 @@ function adminOf(members, reportsAfter) {
     root: { records, state: async () => ({ versions: { level: levelFor.dataTier } }) },
     members: async () => members,
     backupFolder: async () => undefined,
+    requiresStandby: () => false,
     changed: () => undefined,
   });
 }
