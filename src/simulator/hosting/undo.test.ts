@@ -1,6 +1,8 @@
 /** The situations in which the undo has failed users. Few seeds meet them, so each is staged. */
 import { setTimeout as pause } from 'node:timers/promises';
-import { expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
+import * as pointQuotas from '../../apps/hosting/points/pointQuotas.ts';
+import * as releaseBasis from '../../peer/process/hosting/releaseBasis.ts';
 import { appName, shopPlan, volumeName, volumePlan } from './applications.ts';
 import { Checks } from './checks/checks.ts';
 import { addVolume, deployShop, pushFailures } from './hostingRun.ts';
@@ -11,8 +13,10 @@ import { Commands } from './operators/commands.ts';
 const done = { kind: 'done' };
 const firstPoint = { kind: 'point', number: 1 };
 
-/** Runs `body` after the first deployment, and expects that all invariants hold. */
-async function stage({ hasVolume = false, hasBackups = true }, body) {
+afterEach(() => vi.restoreAllMocks());
+
+/** Runs `body` after the first deployment, and expects that all invariants but `broken` hold. */
+async function stage({ hasVolume = false, hasBackups = true, broken = [] }, body) {
   const world = new HostingWorld(1);
   const checks = new Checks(world);
   world.hasBackups = hasBackups;
@@ -27,7 +31,7 @@ async function stage({ hasVolume = false, hasBackups = true }, body) {
     return outcome;
   });
 
-  expect([...world.log.violations]).toEqual([]);
+  expect([...world.log.violations].map((text) => text.split(':')[0])).toEqual(broken);
   return result;
 }
 
@@ -42,16 +46,33 @@ test('without backups, a migration is taken back, and so is that restore', async
   expect(outcomes).toEqual([done, done, done, done]);
 });
 
+async function migrateAfterRestore({ world, operator }) {
+  await operator().takePoint();
+  world.backups.uploadMs = baseUploadMsMax;
+  await operator().restoreApp(firstPoint);
+
+  return operator().deploy(shopPlan({ schema: 2, isFaulty: false }));
+}
+
 test('a migration right after a restore has its point, also if backups are slow', async () => {
-  const outcome = await stage({}, async ({ world, operator }) => {
+  expect(await stage({}, migrateAfterRestore)).toEqual(done);
+});
+
+test('POINT-6 catches a release that does not wait for its point', async () => {
+  vi.spyOn(releaseBasis, 'pointRulesOf').mockReturnValue({ allowsPoints: true });
+
+  await stage({ broken: ['POINT-6'] }, migrateAfterRestore);
+});
+
+test('POINT-5 catches a point that pushes the undo of a restore out', async () => {
+  await stage({ hasBackups: false, broken: ['POINT-5'] }, async ({ operator }) => {
     await operator().takePoint();
-    world.backups.uploadMs = baseUploadMsMax;
     await operator().restoreApp(firstPoint);
 
-    return operator().deploy(shopPlan({ schema: 2, isFaulty: false }));
+    const { withPoint } = pointQuotas;
+    vi.spyOn(pointQuotas, 'withPoint').mockImplementation((all, ...rest) => withPoint({ ...all, points: [] }, ...rest));
+    await operator().takePoint();
   });
-
-  expect(outcome).toEqual(done);
 });
 
 test('failing deployments do not push out the undo of a restore', async () => {
