@@ -43,7 +43,7 @@ export function withoutNoise(text: string): string {
 /** Returns the text without the parts that differ between two runs. */
 export function masked(text: string): string {
   // A deployment that fails between two reads of its state names its restore point after the failure.
-  const ordered = text.replace(/^(v\d+ was taken back: .*\n)(No restore point .*\n)/m, '$2$1');
+  const ordered = text.replace(/^(v\d+ was taken back: .*\n)(Restore point .*\n)/m, '$2$1');
   const lines = ordered
     .split('\n')
     .filter((line) => !phase.test(line))
