@@ -9,18 +9,20 @@ import { commandMsMax } from '../fixtures/testBed/terminal.ts';
 vi.setConfig({ testTimeout: testMsMax });
 
 const bed = bedForFile({ machines: 1 });
+const files = { ...project, '.env': '' };
 
 const selfman = (words) => bed.first.selfman(`${words} 2>&1`, commandMsMax);
 const sql = (statement, login = owner) => eventually(() => sqlAt(bed.first, statement, login));
 
 beforeAll(async () => {
   await startWithoutPostgres(bed);
-  await deployFiles(bed.first, 'shop', project);
+  await bed.first.run('echo top | selfman secrets set shop PASSWORD');
+  await deployFiles(bed.first, 'shop', files);
   await sql('insert into items values (1)');
 }, testMsMax);
 
 test('a release has a point of the database, and a dropped table comes back', async () => {
-  const changed = { ...project, 'compose.yaml': compose.replace('scale: 2', 'scale: 1') };
+  const changed = { ...files, 'compose.yaml': compose.replace('scale: 2', 'scale: 1') };
   expect(await deployFiles(bed.first, 'shop', changed, '2>&1')).toContain('Restore point p1 has v1 and shop.db');
   await sql('drop table items');
 
