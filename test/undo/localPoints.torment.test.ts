@@ -94,7 +94,7 @@ test('an idle database has no process for its backups, and status says that noth
 
 test('a point whose only local backup is on an absent peer is listed as incomplete, and blocks no release', async () => {
   const [, point] = /point (p\d+)/.exec(await selfman('points create shop'));
-  const notes = await Promise.all(bed.machines.map((one) => one.run('ls a/stores/backups/shop.db.*/*/points || true')));
+  const notes = await Promise.all(bed.machines.map((one) => one.run("find a/stores -path '*/shop.db.*/points/*'")));
   const { name: archiver } = bed.machines.find((_, i) => notes[i].trim() !== '');
   const other = bed.machines.find(({ name }) => name !== archiver);
   await bed.machine(archiver).powerOff();
