@@ -19,8 +19,11 @@ test.each([
   expect((await runHostingSeed(seed, { commands })).violations).toEqual([]);
 });
 
-test('the seed 898305004, in which an operator abandons an undo, keeps the invariants', { timeout }, async () => {
-  expect((await runHostingSeed(898_305_004)).violations).toEqual([]);
+test.each([
+  [898_305_004, 'an operator abandons an undo'],
+  [5_143, 'a primary returns after the plan of a restore'],
+])('the seed %i, in which %s, keeps the invariants', { timeout }, async (seed) => {
+  expect((await runHostingSeed(seed)).violations).toEqual([]);
 });
 
 test.each([

@@ -219,9 +219,9 @@ function storesIn({ plan }: AppRestoreInput): readonly StorePart[] {
 /** POINT-6: an automatic undo discards only what the failed release has written. */
 function pointRequestOf({ app, plan, failed, mayLackPoint }: AppRestoreInput) {
   const others = plan.parts.map(({ kind, name }) => ({ kind, name }));
-  const present = others.filter((part) => !isAmong(plan.lost ?? [], part));
+  const awaits = mayLackPoint || failed !== undefined ? [] : others.map(({ name }) => name);
 
-  return { app, others, awaits: mayLackPoint || failed !== undefined ? [] : present.map(({ name }) => name) };
+  return { app, others, awaits, lost: plan.lost?.map(({ name }) => name) ?? [] };
 }
 
 function requireWhole({ missed }: Gaps, { awaits }: { readonly awaits: readonly string[] }): void {

@@ -24,6 +24,7 @@ import {
   databaseObstaclesOf,
   delayOf,
   holdStateOf,
+  lossOf,
   type Obstacle,
   obstacleOf,
   storeObstaclesOf,
@@ -171,6 +172,9 @@ export class PointSurvey {
       }
 
       const stored = setOf(part, state.sets);
+      const loss = this.#request.lost?.includes(part.name) ? lossOf(stored, places) : undefined;
+      if (loss !== undefined) return { part, obstacle: { reason: loss, kind: 'empty' } };
+
       const obstacle = this.#spoilerOf(part) ?? obstacleOf(stored, app);
       if (obstacle !== undefined) return { part, obstacle };
 

@@ -45,6 +45,8 @@ export interface PointRequest {
   readonly comparesWith?: string | undefined;
   /** The names of the data for which it waits while the obstacle can pass. Other data gets only a moment. */
   readonly awaits?: 'all' | readonly string[] | undefined;
+  /** The names of the data that it leaves out at once, as long as that is out of reach. */
+  readonly lost?: readonly string[];
 }
 
 export interface TakenPoint extends PointData {

@@ -58,7 +58,7 @@ export interface RestorePlan {
   readonly parts: readonly PlannedPart[];
   /** Data that keeps its present state. */
   readonly uncovered: readonly Uncovered[];
-  /** The parts whose present state is out of reach. The restore waits for no point with them. */
+  /** The parts whose present state is out of reach. While that lasts, the restore waits for no point with them. */
   readonly lost?: readonly Uncovered[];
 }
 

@@ -96,7 +96,11 @@ export class UndoChecks {
     if (failed !== undefined || record.by === hastyOperator) return;
 
     const undo = undoPointOf(record);
-    if (plan.parts.some(({ name }) => undo.parts.every((part) => part.name !== name)))
+    const isLost = (name: string): boolean =>
+      [plan.lost ?? [], undo.uncovered].every((all) =>
+        all.some((one) => one.name === name && /is down|it fails on/.test(one.reason)),
+      );
+    if (plan.parts.some(({ name }) => undo.parts.every((part) => part.name !== name) && !isLost(name)))
       this.#world.log.violate('POINT-6: a restore replaces data that no point has');
 
     const stored = this.#world.points(appName).find(({ id }) => id === undo.id);
