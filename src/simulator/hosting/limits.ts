@@ -120,7 +120,7 @@ export const baseUploadMsMax = 40_000;
 export const plainSeedStride = 3;
 /** One in this many seeds with a volume ends with more failing deployments than any bound of points allows. */
 export const failingSeedStride = 8;
-export const failingPushes = 12;
+export const failingPushes = 17;
 /** The time for a local base backup, as a share of that for an upload. */
 export const localBaseShare = 0.25;
 /** The share of the commands with `--without-point`. */
