@@ -78,7 +78,8 @@ test('PG-18: a standby whose file has shrunk or vanished is copied again, and su
   truncateSync(fileOn(third), 8_192);
   await expect.poll(async () => (await apps.data())?.primary ?? third, { timeout: 3 * pageCheckMs }).not.toBe(third);
   expect(await apps.sql(`${countOrders} where note <> ''`)).toBe('2000');
-  await expect.poll(() => apps.selfman(['why', 'shop'])).toContain(`${third} has lost pages of its file ${path}`);
+  const why = () => apps.selfman(['why', 'shop']);
+  await expect.poll(why, { timeout: pageCheckMs }).toContain(`${third} has lost pages of its file ${path}`);
 
   await expect.poll(() => directories(third), { timeout: pageCheckMs }).toHaveLength(copiesBefore + 1);
   await apps.untilWhole();
