@@ -135,7 +135,7 @@ const full = { ...copy({ role: 'failed' }), freeBytes: 0 };
 const copying = copy({ role: 'copying', lineage: '' });
 const failedOver = withPrimary({ ...database, term: 1, primary: 'b', sync: 'a' }, 'a');
 
-/** What the primary of a system with three machines does after a long time without a standby. */
+/** The behaviour of a primary in a system with three machines after a long time without a standby. */
 function withoutFollowers(peers, record, members = 'abc') {
   const all = { a: leading({ standbys: [] }), ...peers };
 

@@ -21,12 +21,12 @@ const series = (from, count, precedes?) => Array.from({ length: count }, (_, i) 
 
 test('the points of releases displace only each other, and never one that an operation reads', () => {
   const others = [
-    { id: 'asked', cause: 'request' },
+    { id: 'requested', cause: 'request' },
     { id: 'undo', cause: 'restore' },
   ];
   const ids = idsAfter([...others, ...series(1, pointsMax.releases + 2)], ['v1']);
 
-  expect(ids.slice(0, 4)).toEqual(['asked', 'undo', 'v1', 'v4']);
+  expect(ids.slice(0, 4)).toEqual(['requested', 'undo', 'v1', 'v4']);
   expect(ids).toHaveLength(others.length + pointsMax.releases);
 });
 

@@ -62,7 +62,7 @@ const quotasByCause = {
   copy: 'copies',
 } as const;
 
-/** Of failed releases that repeat a migration, the first has changed the data. So the later points go first. */
+/** Returns the order of removal. Later points go first, because the first run of a migration has changed the data. */
 function failuresInOrder(points: readonly RestorePoint[]): readonly RestorePoint[] {
   const beforeMigrations = points.filter(({ precedes }) => precedes === 'migration');
 

@@ -1,6 +1,6 @@
 /** How long restic may take to open a repository, or for the next snapshot of a listing. Newer versions would retry for a quarter of an hour. */
 export const listMsMax = 90_000;
-/** How long the one request of a probe may take, before restic is asked. */
+/** The time limit of the request of a probe. After it, restic checks the repository. */
 export const quickProbeMsMax = 10_000;
 /** How long a backup may be without progress. */
 export const stallMsMax = 10 * 60_000;

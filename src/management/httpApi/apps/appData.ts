@@ -57,7 +57,7 @@ export interface DataReport {
     readonly inodes: number;
     readonly freeInodes: number;
   };
-  /** What the restore points of a volume take on each copy. */
+  /** The space that the restore points of a volume take on each copy. */
   readonly pointBytes?: number;
   /** The copies of a volume that cannot keep up with its writes. */
   readonly slowPeers?: readonly string[];

@@ -60,7 +60,7 @@ interface State {
   /** The number of the point that undoes it. */
   readonly undo: number | undefined;
   readonly former: Pick<App, 'live' | 'ahead' | 'rollout'>;
-  /** Those of the restored release, before it got the newest passwords of its databases. */
+  /** The secrets of the restored release, before it got the newest passwords of its databases. */
   readonly formerSecrets: Release['secrets'];
 }
 

@@ -30,6 +30,6 @@ export const backupGapMsMax = 60_000;
 export const pointSweepMs = 3_600_000;
 /** A restore says that it waits for the repository after this long. */
 export const slowRepositoryMs = 10_000;
-/** A restore to a time may go further back by this time, or by this share of the way that was asked for. */
+/** The tolerance of a restore to a time: a duration, or a share of the requested distance, whichever is larger. */
 export const overshootMsMax = 60_000;
 export const overshootShareMax = 0.2;

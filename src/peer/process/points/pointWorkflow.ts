@@ -125,7 +125,7 @@ async function store(
     return;
   }
 
-  // A restore to it would give parts of different moments, and nobody has asked for that.
+  // An incomplete point before a change of settings is not stored, because its restore would mix moments.
   const isUseless = precedes === 'settings' && gaps.missed.length > 0;
   const kept = isUseless ? { ...taken, parts: [] } : taken;
   const point = addPoint(tx, { ...state, app }, kept, { cause, title, release, ahead, nextRelease, precedes, by });
